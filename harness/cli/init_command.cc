@@ -25,7 +25,9 @@
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/shape.h"
+#include "harness/spec/schema/shell_word.h"
 #include "harness/spec/target/target.h"
+#include "harness/study/target/library_example.h"
 #include "harness/study/target/starter_file.h"
 #include "os/log.h"
 
@@ -72,6 +74,23 @@ std::vector<Written> files_for(const StarterOptions& options) {
   return files;
 }
 
+void write_schemas(const fs::path& directory) {
+  fs::create_directories((directory / schema_path("*")).parent_path());
+  for (const FileKind& kind : file_kinds)
+    write_file(directory / schema_path(kind.name), json_schema(kind.shape(), kind.name));
+}
+
+int write_example(const std::string& library, const fs::path& directory) {
+  copy_library_example(config_directory() / "libraries", library, directory);
+  const fs::path target = directory / "target.yaml";
+  write_file(target, with_schema_line("target", read_file(target)));
+  write_schemas(directory);
+  fmt::print("wrote {0}/\n\nNext:\n  {1}\n  {2} targets check {3}\n  {2} campaign general --target {3}\n",
+             directory.string(), shell_word((directory / "build.sh").string()), program_as_typed(),
+             shell_word(target.string()));
+  return static_cast<int>(ExitCode::valid);
+}
+
 int write_files(const StarterOptions& options) {
   const std::vector<Written> files = files_for(options);
   // An invalid value is rejected with the same message as in the file, before anything is written.
@@ -88,8 +107,7 @@ int write_files(const StarterOptions& options) {
     write_file(one.file, one.text);
     fmt::print("wrote {}\n", one.file.string());
   }
-  fs::create_directories(fs::path(schema_path("*")).parent_path());
-  for (const FileKind& kind : file_kinds) write_file(schema_path(kind.name), json_schema(kind.shape(), kind.name));
+  write_schemas(".");
   fmt::print("wrote {}, for completion in editors\n", schema_path("*"));
   if (!options.command.empty() && options.command.find("${") == std::string::npos && options.client != "maelstrom") {
     os::log_warning(
@@ -157,8 +175,18 @@ Action declare_init(CLI::App& app) {
   add_prompted("--port", options->port, "Port that clients connect to")->type_name("INT")->check(CLI::Range(1, 65535));
   add_prompted("--nodes", options->nodes, "Number of nodes");
   add_request_flags(app, *options);
+  auto library = std::make_shared<std::string>();
+  app.add_option("--library", *library,
+                 "Copy the example server for this Raft library into the directory NAME: hashicorp-raft, etcd-raft, "
+                 "openraft, raft-rs, sofa-jraft or ratis")
+      ->type_name("LIBRARY");
   app.footer(init_footer);
-  return [options, prompts, &app] {
+  return [options, prompts, library, &app] {
+    if (app.count("--library") > 0) {
+      if (app.parse_order().size() > 1 + app.count("NAME"))
+        throw ConfigError("--library: an example has its own command and client; specify only a NAME with it");
+      return write_example(*library, app.count("NAME") > 0 ? options->name : *library);
+    }
     if (app.parse_order().empty() && ::isatty(STDIN_FILENO) != 0) {
       for (const auto& [prompt, value] : prompts) ask(prompt, *value);
     }

@@ -29,15 +29,34 @@ struct ShrinkFlags {
   std::string run;
   std::string budget = "10m";
   int jobs = 0;
-  bool real_time = false;
+  bool real_time = false, regression = false;
+  std::string control;
   std::string binary;  // empty: the program of the recorded run
   std::string to;      // empty: shrunk.yaml in the run folder
   std::string store = "store";
 };
 
+std::string repeat_flags(const Test& test) {
+  return (test.build.empty() ? "" : " --binary " + shell_word(as_typed(test.build))) +
+         (test.clock.is_simulated ? " --deterministic --calibration off" : "");
+}
+
+void write_scenario(const Shrunk& scenario, const fs::path& file, const Test& test, const RunDirectory& run) {
+  write_file(file, scenario.text);
+  const int passes = scenario.passes_for_fix;
+  const bool is_exact = test.clock.is_simulated && passes == 0 && scenario.rate.failed == 2;
+  fmt::print("steps        {} (originally {})\nfails        {}\n", scenario.size, scenario.size_before,
+             is_exact ? "every time (two runs had the same digest)" : to_string(scenario.rate));
+  if (passes > 0) fmt::print("fixed if     {} seeds in a row pass (99% confidence)\n", passes);
+  fmt::print("scenario     {}\nrepeat       {} scenario {} --target {}{}{}\n", as_typed(file), program_as_typed(),
+             shell_word(as_typed(file)), shell_word(as_typed(fs::absolute(run.target()))), repeat_flags(test),
+             passes > 0 ? fmt::format(" --test-count {}", passes) : "");
+}
+
 int shrink(const ShrinkFlags& flags) {
   const std::chrono::nanoseconds budget = duration_of_flag("--budget", flags.budget, "10m");
   must_exist(flags.run);
+  if (!flags.control.empty()) must_exist(flags.control);
   const RunDirectory folder(flags.run);
   RecordedRun run =
       !flags.real_time && can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
@@ -48,30 +67,24 @@ int shrink(const ShrinkFlags& flags) {
   const ProbeCache probe_cache;  // one for the batches of all candidates
   const ShrunkRun small =
       shrink_run(run, {.batch = {.jobs = flags.jobs},
-
                        .directory = fs::absolute(flags.store) / fmt::format("shrink-{}-{}", time_stamp(), ::getpid()),
                        .budget = budget,
-                       .report = [](const std::string& line) { os::log_info("{}", line); }});
+                       .report = [](const std::string& line) { os::log_info("{}", line); },
+                       .control = flags.control.empty() ? fs::path() : fs::absolute(flags.control),
+                       .is_regression = flags.regression});
   if (interrupted()) os::log_info("interrupted; the result may not be minimal");
-  const std::string program = run.test.build.empty() ? "" : " --binary " + shell_word(as_typed(run.test.build));
   if (small.plan) {
     write_file(file, small.plan->text);
     fmt::print("faults       {0} (originally {1})\nfails        {2}\nplan         {3}\nrepeat       {4} run {3}{5}\n",
                small.plan->size, small.plan->size_before, to_string(small.plan->rate), as_typed(fs::absolute(file)),
-               program_as_typed(), program);
+               program_as_typed(), repeat_flags(run.test));
   }
   if (small.scenario) {
-    const fs::path steps = fs::absolute(file).replace_filename(folder.shrunk_scenario().filename());
-    write_file(steps, small.scenario->text);
-    fmt::print(
-        "steps        {0} (originally {1})\nfails        {2}\nscenario     {3}\n"
-        "repeat       {4} scenario {3} --target {5}{6}\n",
-        small.scenario->size, small.scenario->size_before,
-        run.test.clock.is_simulated && small.scenario->rate.failed == 2 ? "every time (two runs had the same digest)"
-                                                                        : to_string(small.scenario->rate),
-        as_typed(steps), program_as_typed(), as_typed(fs::absolute(folder.target())),
-        program + (run.test.clock.is_simulated ? " --deterministic --calibration off" : ""));
+    const fs::path name = (flags.regression ? folder.regression() : folder.shrunk_scenario()).filename();
+    write_scenario(*small.scenario, fs::absolute(file).replace_filename(name), run.test, folder);
   }
+  if ((small.plan || small.scenario) && !flags.control.empty())
+    fmt::print("control      passed on {}\n", flags.control);
   return static_cast<int>(small.plan || small.scenario ? ExitCode::valid : ExitCode::inconclusive);
 }
 
@@ -90,6 +103,11 @@ Action declare_shrink(CLI::App& app) {
                  "Write the shrunk plan to this file and the shrunk scenario next to it (default: shrunk.yaml in the "
                  "run directory)")
       ->type_name("FILE");
+  app.add_option("--control", flags->control, "Accept only candidates that pass on this correct binary")
+      ->type_name("FILE");
+  app.add_flag(
+      "--regression", flags->regression,
+      "Write regression.yaml, a scenario that fails with nearly every seed, and print how many passes prove a fix");
   app.add_flag("--real-time", flags->real_time, "Shrink a deterministic run in real time");
   add_store(app, flags->store, "the temporary runs");
   app.footer(

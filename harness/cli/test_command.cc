@@ -29,6 +29,7 @@ struct TestFlags {
   std::vector<std::string> mutants{};  // for the matrix; empty: those that each scenario names
   Suite suite{};
   bool steps = false;
+  unsigned count = 1;
 
   Calibrator::Options calibrator() const {
     return {.given = calibration, .store = directory.empty() && !suite.is_matrix ? request.store : ""};
@@ -47,6 +48,12 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
     if (!flags.suite.is_matrix) {
       const Test test = importer.load(flags.request);
       flags.suite.rows.push_back({test.settings().name, test});
+      for (unsigned later = 1; later < flags.count; ++later) {
+        TestRequest request = flags.request;
+        request.seed = test.seed() + later;
+        flags.suite.rows.push_back(
+            {fmt::format("{}, seed {}", test.settings().name, *request.seed), importer.load(request)});
+      }
       continue;
     }
     TestRequest request = flags.request;
@@ -61,7 +68,7 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
 }
 
 int run_with_summary(const TestFlags& flags) {
-  if (flags.suite.is_matrix) return run_with_table(flags, {flags.request.name});
+  if (flags.suite.is_matrix || flags.count > 1) return run_with_table(flags, {flags.request.name});
   outlive_readers();
   const auto output = flags.suite.json ? RunOptions::Output::json : RunOptions::Output::summary;
   return run_test(TestImporter(flags.calibrator()).load(flags.request), flags.options(output)).exit_code;
@@ -132,6 +139,10 @@ void add_test_flags(CLI::App& app, TestFlags& flags) {
          "With --matrix, use these mutants (names, or paths of binaries) instead of those that a scenario lists")
       ->delimiter(',')
       ->type_name("NAME,...");
+  app.add_option("--test-count", flags.count, "Run each test this many times, with consecutive seeds")
+      ->type_name("N")
+      ->check(CLI::Range(1, 1000).description(""))
+      ->excludes("--run-dir", "--matrix");
   add_jobs(app, flags.suite.jobs);
   app.add_flag("--steps", flags.steps, "Print each step and fault, as a single run of a plan always does");
   app.add_flag("--json", flags.suite.json,

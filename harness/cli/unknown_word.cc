@@ -23,7 +23,6 @@ constexpr std::string_view ways_in = "ordeal uses your SSH configuration, so set
 constexpr Habit habits[] = {
     {"test", "use `ordeal run PLAN`, such as `ordeal run quickstart`"},
     {"analyze", "use `ordeal check RUN`, such as `ordeal check store/latest`"},
-    {"--test-count", "`ordeal compare PLAN --targets raftd --seeds 1,2,3` executes one run per seed"},
     {"--workload", "use --set workload.name=NAME (see `ordeal list workloads`)"},
     {"--nemesis", "use --set 'nemesis.faults=[kill, partition]' (see `ordeal list faults`)"},
     {"--node", other_machines},

@@ -42,7 +42,7 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
       {{"shrink", "short"}, "did you mean store/short?"},
       // Command lines as users of Jepsen type them.
       {{"test", "--time-limit", "60"}, "use `ordeal run PLAN`"},
-      {{"run", "short.yaml", "--test-count", "5"}, "executes one run per seed"},
+      {{"run", "short.yaml", "--test-count", "0"}, "--test-count"},
       {{"run", "short.yaml", "--nodes", "db1,db2,db3"},
        "use --nodes 3 for a local cluster, or --nodes 3 --set 'hosts=["},
       {{"run", "short.yaml", "--username", "admin"}, "set the user and key in ~/.ssh/config"},

@@ -100,6 +100,18 @@ TEST_F(DeterministicMode, FindsTheFaultThatCausedAFailureAndShrinksToIt) {
   EXPECT_EQ(ordeal({"scenario", "run/shrunk-scenario.yaml", "--target=./mine.yaml", "--deterministic"}).exit_code, 1);
 }
 
+TEST_F(DeterministicMode, TurnsAnOutageIntoARegressionTestThatACorrectBuildPasses) {
+  const fs::path raftd = fs::path(ORDEAL_PROGRAM).replace_filename("raftd");
+  const std::string broken = "--binary=" + raftd.string() + "-mutant-transfer-drop";
+  ASSERT_EQ(ordeal({"scenario", "failed-hand-over-ends", broken, "--deterministic", "--run-dir=run"}).exit_code, 1);
+  const Finished shrunk = ordeal({"shrink", "run", "--regression", "--control", raftd});
+  EXPECT_TRUE(has_parts(shrunk.out, {"10 of 10", "3 seeds in a row", "passed on"})) << shrunk.err;
+  EXPECT_FALSE(contains(stored("regression.yaml"), "caught-up"));
+  EXPECT_EQ(ordeal({"scenario", "run/regression.yaml", "--deterministic", "--seed=900", broken}).exit_code, 1);
+  EXPECT_EQ(ordeal({"scenario", "run/regression.yaml", "--deterministic", "--test-count=3"}).exit_code, 0);
+  EXPECT_TRUE(contains(ordeal({"report", "run", "--bundle"}).out, "regression.yaml"));
+}
+
 TEST_F(DeterministicMode, LetsACampaignReportAFailureInBothModes) {
   write_target("rm -f data/*");
   write_all(folder_ / "night.yaml", "name: night\nplans: [{scenario: ./steps.yaml}]\nseeds: [1]\nreplays: 2\n");

@@ -90,8 +90,9 @@ class Schemas(unittest.TestCase):
 
     def test_accept_every_shipped_file(self) -> None:
         kinds = {"configs": "plan", "mutants": "plan", "targets": "target", "scenarios": "scenario",
-                 "campaigns": "campaign"}
-        files = {file: kinds[file.parent.name] for file in ROOT.glob("configs/**/*.yaml")
+                 "campaigns": "campaign", "bugs": "scenario"}
+        files = {file: "target" if file.name == "target.yaml" else kinds[file.parent.name]
+                 for file in ROOT.glob("configs/**/*.yaml")
                  if file.parent.name != "templates"}  # `ordeal init` completes those
         self.assertGreater(len(files), 100)
         files |= {file: file.name.split("_")[0] for file in ROOT.glob("harness/**/*.good.yaml")}

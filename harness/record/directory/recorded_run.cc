@@ -100,8 +100,10 @@ RecordedRun read_simulated_run(const RunDirectory& directory, bool must_be_compl
 
 RecordedRun read_reproducer(const RunDirectory& directory) {
   RecordedRun run = read_recorded_run(directory);
-  const bool is_plan = fs::exists(directory.shrunk_plan());
-  const fs::path file = is_plan ? directory.shrunk_plan() : directory.shrunk_scenario();
+  const fs::path file = fs::exists(directory.regression())    ? directory.regression()
+                        : fs::exists(directory.shrunk_plan()) ? directory.shrunk_plan()
+                                                              : directory.shrunk_scenario();
+  const bool is_plan = file == directory.shrunk_plan();
   if (!fs::exists(file) || read_file(file).starts_with(exactly_shrunk_mark)) return run;
   const Test shrunk =
       is_plan ? with_schedule(run.test, load_plan(file, {})) : with_listing(run.test, read_file(file), file.stem());

@@ -35,6 +35,7 @@ class RunDirectory {
   std::filesystem::path history() const;  // or history.jsonl.zst, if only that exists
   std::filesystem::path shrunk_plan() const { return path_ / "shrunk.yaml"; }
   std::filesystem::path shrunk_scenario() const { return path_ / "shrunk-scenario.yaml"; }
+  std::filesystem::path regression() const { return path_ / "regression.yaml"; }
   std::filesystem::path experiments() const { return path_ / "experiments.json"; }
   std::filesystem::path causality() const { return path_ / "causality.json"; }
   std::filesystem::path results() const { return path_ / "results.json"; }

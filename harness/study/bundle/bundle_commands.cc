@@ -32,7 +32,7 @@ std::vector<std::string> bundle_commands(const RunDirectory& unpacked) {
   std::vector<std::string> lines;
   const std::string target = load_target_file(unpacked.target(), {}).yaml;
   list_commands(with_current_names(parse_document(target, unpacked.target()), target_shape()), "", lines);
-  for (const std::filesystem::path& file : {unpacked.scenario(), unpacked.shrunk_scenario()}) {
+  for (const std::filesystem::path& file : {unpacked.scenario(), unpacked.shrunk_scenario(), unpacked.regression()}) {
     if (std::filesystem::exists(file))
       list_commands(with_current_names(parse_document(read_file(file), file), script::scenario_shape()), file.stem(),
                     lines);

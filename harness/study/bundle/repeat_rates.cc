@@ -39,10 +39,12 @@ std::vector<RepeatRate> repeat_rates(const RunDirectory& folder) {
   const auto add = [&](const std::string& what, const Rate& rate) {
     if (rate.runs > 0 && rate.failed <= rate.runs) rates.push_back({what, rate});
   };
-  for (const std::filesystem::path& file : {folder.shrunk_plan(), folder.shrunk_scenario()}) {
+  for (const std::filesystem::path& file : {folder.regression(), folder.shrunk_plan(), folder.shrunk_scenario()}) {
     Rate rate;
-    if (re2::RE2::PartialMatch(os::open_file(file).read_rest(), R"(^# Fails (\d+) of (\d+))", &rate.failed, &rate.runs))
-      add("Runs of the minimized test " + file.filename().string(), rate);
+    const std::string text = os::open_file(file).read_rest();
+    const char* clock = text.find("\n# Measured in simulated time") == text.npos ? "" : " in simulated time";
+    if (re2::RE2::PartialMatch(text, R"(^# Fails (\d+) of (\d+))", &rate.failed, &rate.runs))
+      add("Runs of the minimized test " + file.filename().string() + clock, rate);
   }
   add("Replays of the recorded run", stored_rate(folder.path() / replays_file, "recorded"));
   add("Replays that chose the faulty nodes by role (--retarget)",

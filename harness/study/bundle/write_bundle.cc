@@ -197,7 +197,7 @@ std::vector<std::string> hints_for(const Issue& issue, const RunDirectory& folde
                                 is_simulated(folder) ? " --real-time" : ""));
   if (is_simulated(folder)) hints.emplace_back("The run was deterministic, but the bundle replays it in real time.");
   if (issue.shrunk.empty())
-    hints.emplace_back("To minimize the steps, run `ordeal shrink RUN` and write the bundle again.");
+    hints.emplace_back("To minimize the steps, run `ordeal shrink RUN --regression` and write the bundle again.");
   if (issue.results.build.version.empty())
     hints.emplace_back("The target defines no `version`, so specify it with --tested-version.");
   return hints;

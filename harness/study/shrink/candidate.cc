@@ -7,13 +7,6 @@
 
 namespace ordeal::harness {
 
-script::Script as_shrunk_scenario(script::Script script) {
-  script.settings.name = "shrunk-scenario";
-  script.description = "The steps that reproduce a recorded failure";
-  script.strict = false;
-  return script;
-}
-
 std::optional<Test> candidate_of_steps(const Test& original, const script::Script& changed) try {
   const Test test = with_script(original, changed);
   return test.unsupported.empty() ? std::optional(test) : std::nullopt;

@@ -13,7 +13,4 @@ using MakeCandidate = std::optional<Test> (*)(const Test& original, const script
 std::optional<Test> candidate_of_steps(const Test& original, const script::Script& changed);
 std::optional<Test> candidate_of_faults(const Test& original, const script::Script& changed);  // see fault_script.h
 
-// A step's expectation holds only after all earlier steps. So a shrunk scenario is not strict.
-script::Script as_shrunk_scenario(script::Script script);
-
 }  // namespace ordeal::harness

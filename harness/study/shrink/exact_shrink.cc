@@ -11,6 +11,7 @@
 #include "harness/spec/script/scenario.h"
 #include "harness/study/shrink/candidate.h"
 #include "harness/study/shrink/minimize.h"
+#include "harness/study/shrink/shrink_rules.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
@@ -23,8 +24,7 @@ class ExactShrinker {
   ExactShrinker(const RecordedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
 
   std::optional<Shrunk> shrink() {
-    const Script all = as_shrunk_scenario(run_.test.script);
-    std::optional<Script> best = reproduce(all);
+    std::optional<Script> best = reproduce(original_);
     if (!best) {
       options_.report("no scenario with these steps failed; `ordeal replay` still repeats the whole run");
       return std::nullopt;
@@ -38,7 +38,7 @@ class ExactShrinker {
     if (!repeats && !options_.batch.interrupted())
       options_.report("warning: a second run of the result was not identical");
     const Rate rate = repeats ? Rate{2, 2} : Rate{1, options_.batch.interrupted() ? 1 : 2};
-    return Shrunk{best->steps.size(), all.steps.size(), rate,
+    return Shrunk{best->steps.size(), original_.steps.size(), rate,
                   fmt::format("{}: {}\n{}", exactly_shrunk_mark, run_.results->fingerprint, text)};
   }
 
@@ -63,6 +63,7 @@ class ExactShrinker {
   }
 
   std::optional<bool> fails(const Script& candidate, const std::string& change) {
+    if (!keeps_preconditions(original_, candidate)) return false;
     const std::string text = to_yaml(candidate);
     if (digests_.contains(text)) return !digests_.at(text).empty();
     const std::string digest = execute(candidate, search_);
@@ -79,11 +80,14 @@ class ExactShrinker {
     if (!test) return "";
     const Tally tally = trial(*test, run_.results, {.batch = batch, .directory = scratch_.path()});
     if (tally.harness_failures > 0) options_.report("a candidate ended with an error: " + tally.last_reason);
-    return tally.rate.failed > 0 ? read_simulation(scratch_.path() / "1" / simulation_file).digest() : "";
+    return tally.rate.failed > 0 && passes_on_control(*test, options_)
+               ? read_simulation(scratch_.path() / "1" / simulation_file).digest()
+               : "";
   }
 
   const RecordedRun& run_;
   const ShrinkOptions& options_;
+  const Script original_ = as_shrunk_scenario(run_.test.script, *run_.results);
   const ScratchDirectory scratch_{options_.directory};
   const BatchOptions search_ = options_.batch.within(options_.budget);
   std::map<std::string, std::string> digests_;  // by the text of the candidate

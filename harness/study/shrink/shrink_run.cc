@@ -9,10 +9,12 @@
 #include "harness/record/directory/scratch_directory.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/study/bisect/confidence.h"
 #include "harness/study/shrink/candidate.h"
 #include "harness/study/shrink/exact_shrink.h"
 #include "harness/study/shrink/fault_script.h"
 #include "harness/study/shrink/minimize.h"
+#include "harness/study/shrink/shrink_rules.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
@@ -23,15 +25,20 @@ using Clock = std::chrono::steady_clock;
 
 constexpr int max_runs_per_test = 12;  // if the test is still undecided then, the majority decides
 constexpr int runs_per_measurement = 10;
+constexpr int failures_in_a_row = 5;  // for a candidate of a regression test
 
 class Shrinker {
  public:
   Shrinker(const RecordedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
 
-  ShrunkRun shrink_steps() {
+  ShrunkRun shrink_steps(const Script& steps) {
+    make_candidate_ = candidate_of_steps;
     batch_ = batch_.within(options_.budget + options_.overtime);
-    const Script all = as_shrunk_scenario(run_.test.script);
-    if (!fails(all, "a scenario of " + counted(all.steps.size(), "step"))) return give_up();
+    Script all = as_shrunk_scenario(steps, *run_.results);
+    if (options_.is_regression) all.settings.name = "regression";
+    const std::string what = "a scenario of " + counted(all.steps.size(), "step");
+    // A regression test that fails rarely only needs more runs.
+    if (!(options_.is_regression ? fails_once(all, what) : fails(all, what))) return give_up();
     const Measured best = search(all);
     return best.rate.failed == 0 ? give_up()
                                  : ShrunkRun{.scenario = result(best, all.steps.size(), to_yaml(best.script))};
@@ -40,6 +47,7 @@ class Shrinker {
   ShrunkRun shrink_schedule() {
     make_candidate_ = candidate_of_faults;
     const std::optional<Script> first = reproduce_plan();
+    if (first && options_.is_regression) return shrink_steps(steps_of(*first));
     Measured best = first ? search(*first) : Measured{};
     if (best.rate.failed == 0) return give_up();
     try_triggers(best);
@@ -48,7 +56,7 @@ class Shrinker {
     if (best.script.steps.empty()) return shrunk;
 
     make_candidate_ = candidate_of_steps;
-    const Script steps = as_shrunk_scenario(with_schedule(run_.test, to_plan(best.script)).script);
+    const Script steps = as_shrunk_scenario(steps_of(best.script), *run_.results);
     if (fails(steps, "the plan as a scenario"))
       shrunk.scenario = result({steps, last_rate_}, steps.steps.size(), to_yaml(steps));
     return shrunk;
@@ -60,10 +68,12 @@ class Shrinker {
     Rate rate;
   };
 
+  Script steps_of(const Script& faults) const { return with_schedule(run_.test, to_plan(faults)).script; }
+
   ShrunkRun give_up() const {
     if (interrupted()) {
       options_.report("interrupted or out of time before the failure was reproduced");
-    } else if (any_conclusive_) {
+    } else if (any_conclusive_ && !has_failed_control_) {
       options_.report("the failure reproduces too rarely to be shrunk; measure its rate with `ordeal replay`");
     }
     return {};
@@ -77,7 +87,7 @@ class Shrinker {
       const Script once = last_faults(run_, count, FaultTargets::chosen_again);
       const std::string what = count == all ? counted(all, "recorded fault")
                                             : fmt::format("the last {} of {}", count, counted(all, "fault"));
-      if (report(measure(once, 2, 2).failed >= 2, what)) return once;
+      if (accept(once, measure(once, 2, 2).failed >= 2, what)) return once;
       if (all > 0 && fails(repeated(once), what + ", injected repeatedly")) {
         Script script = repeated(once);
         script.settings.duration = std::min<script::Duration>(script.settings.duration, 3 * slowest_failure_);
@@ -90,24 +100,27 @@ class Shrinker {
   }
 
   // Among many candidates, some fail twice in a row by chance. So the last five that were accepted are measured, the
-  // smallest first, until one fails in half of its runs.
+  // smallest first, until one fails in half of its runs, or for a regression test in nine of ten.
   Measured search(const Script& first) {
     std::vector<Measured> accepted{{first, last_rate_}};
     minimize(first, [&](const Script& candidate, const std::string& change) -> std::optional<bool> {
       if (time_is_up()) return std::nullopt;
-      if (!fails(candidate, change)) return false;
+      if (!keeps_preconditions(first, candidate)) return false;
+      if (!(options_.is_regression ? always_fails(candidate, change) : fails(candidate, change))) return false;
       accepted.push_back({candidate, last_rate_});
       return true;
     });
+    if (options_.is_regression && accepted.size() > 5) accepted.erase(accepted.begin() + 1, accepted.end() - 4);
     Measured best{};
     for (int left = 5; left > 0 && !accepted.empty(); --left, accepted.pop_back()) {
       if (!interrupted()) options_.report("measuring how often the result fails; this can exceed --budget");
-      const Rate rate = measure(accepted.back().script, runs_per_measurement / 2, runs_per_measurement);
+      const Rate rate =
+          measure(accepted.back().script, options_.is_regression ? 0 : runs_per_measurement / 2, runs_per_measurement);
       if (interrupted() && rate.failed == 0) return best.rate.failed > 0 ? best : accepted.back();
       options_.report("failure rate: " + to_string(rate));
       if (best.rate.runs == 0 || rate.failed * best.rate.runs > best.rate.failed * rate.runs)
         best = {accepted.back().script, rate};
-      if (2 * rate.failed >= rate.runs) break;
+      if (10 * rate.failed >= (options_.is_regression ? 9 : 5) * rate.runs) break;
     }
     return best;
   }
@@ -118,7 +131,7 @@ class Shrinker {
       if (time_is_up() || wanted >= runs_per_measurement || !is_valid(triggered)) continue;
       const Rate rate = measure(triggered, wanted, runs_per_measurement);
       options_.report("failure rate with event-triggered faults: " + to_string(rate));
-      if (rate.failed >= wanted) best = {triggered, rate};
+      if (rate.failed >= wanted && passes_control(triggered)) best = {triggered, rate};
     }
   }
 
@@ -126,7 +139,18 @@ class Shrinker {
     if (!is_valid(candidate)) return false;
     const Rate rate =
         run(candidate, max_runs_per_test, [](const Rate& so_far) { return is_failing(so_far).has_value(); });
-    return report(is_failing(rate).value_or(2 * rate.failed > rate.runs), what);
+    return accept(candidate, is_failing(rate).value_or(2 * rate.failed > rate.runs), what);
+  }
+
+  bool fails_once(const Script& candidate, const std::string& what) {
+    const Rate rate = run(candidate, max_runs_per_test, [](const Rate& so_far) { return so_far.failed > 0; });
+    return accept(candidate, rate.failed > 0, what);
+  }
+
+  bool always_fails(const Script& candidate, const std::string& what) {
+    return is_valid(candidate) &&
+           accept(candidate, measure(candidate, failures_in_a_row, failures_in_a_row).failed >= failures_in_a_row,
+                  what);
   }
 
   // Ends early when `wanted` failures in `runs` conclusive runs have become impossible.
@@ -149,14 +173,21 @@ class Shrinker {
                               {.batch = batch_,
                                .directory = scratch.path(),
                                .times = times,
-                               .vary = vary_seed,
-                               .is_enough = [&](const Tally& so_far) { return is_enough(so_far.among_conclusive()); },
+                               .vary = [&](const Test& one, std::uint64_t) { return vary_seed(one, ++seeds_used_); },
+                               .is_enough = [&](const Tally& so_far) { return is_enough(rate_of(so_far)); },
                                .finished = record_time});
-    last_rate_ = tally.among_conclusive();  // a candidate that mostly fails in another way is no use
+    last_rate_ = rate_of(tally);
     if (last_rate_.runs == 0 && tally.inconclusive > 0)
       options_.report("all runs were inconclusive: " + tally.last_reason);
     any_conclusive_ |= last_rate_.runs > 0;
     return last_rate_;
+  }
+
+  // A candidate that mostly fails in another way is no use. Nor is a regression test that misses its states.
+  Rate rate_of(const Tally& tally) const {
+    Rate rate = tally.among_conclusive();
+    if (options_.is_regression && !interrupted()) rate.runs += tally.inconclusive;
+    return rate;
   }
 
   bool is_valid(const Script& candidate) const { return make_candidate_(run_.test, candidate).has_value(); }
@@ -164,14 +195,26 @@ class Shrinker {
   bool interrupted() const { return batch_.interrupted(); }
   bool time_is_up() const { return Clock::now() - start_ > options_.budget || interrupted(); }
 
-  bool report(bool failed, const std::string& what) const {
+  bool accept(const Script& candidate, bool failed, const std::string& what) {
     if (!interrupted()) options_.report(fmt::format("{:<7}with {}", failed ? "fails" : "passes", what));
-    return failed;
+    return failed && passes_control(candidate);
+  }
+
+  bool passes_control(const Script& candidate) {
+    const bool passes = passes_on_control(make_candidate_(run_.test, candidate).value(), options_);
+    has_failed_control_ |= !passes;
+    return passes;
   }
 
   Shrunk result(const Measured& best, std::size_t size_before, const std::string& yaml) const {
-    return {best.script.steps.size(), size_before, best.rate,
-            fmt::format("# Fails {}: {}\n{}", to_string(best.rate), run_.results->fingerprint, yaml)};
+    std::string comment = fmt::format("# Fails {}: {}\n", to_string(best.rate), run_.results->fingerprint);
+    const int passes = options_.is_regression ? replays_needed(best.rate, /*risk=*/0.01, /*most=*/1000) : 0;
+    if (options_.is_regression) {
+      comment +=
+          fmt::format("# Measured in {} time. Without a fix, {} seeds in a row pass with a chance of at most 1%.\n",
+                      run_.test.clock.is_simulated ? "simulated" : "real", passes);
+    }
+    return {best.script.steps.size(), size_before, best.rate, comment + yaml, passes};
   }
 
   const RecordedRun& run_;
@@ -179,30 +222,41 @@ class Shrinker {
   BatchOptions batch_ = options_.batch;
   const Clock::time_point start_ = Clock::now();
   MakeCandidate make_candidate_ = candidate_of_steps;
-  bool any_conclusive_ = false;
+  bool any_conclusive_ = false, has_failed_control_ = false;
+  std::uint64_t seeds_used_ = 0;             // no seed is used twice, or the search would adapt the script to it
   Rate last_rate_;                           // of the last batch
   std::chrono::seconds slowest_failure_{0};  // of the last batch, from the start of the load
 };
 
 }  // namespace
 
-std::string why_not_shrunk(const RecordedRun& run) {
+std::string why_not_shrunk(const RecordedRun& run, bool has_control) {
   if (!run.has_failed()) {
     return "nothing to shrink: this run did not fail or has no verdict yet; `ordeal check RUN` computes the verdict";
   }
-  const std::string& fingerprint = run.results->fingerprint;
-  if (!fingerprint.starts_with("steps/") && !fingerprint.starts_with("growth/")) return "";
+  if (has_control || !needs_control(*run.results)) return "";
   return fmt::format(
       "cannot shrink the failure {}: with fewer steps, for example without a heal, a correct system could fail in the "
-      "same way; read the report, or use `ordeal replay` to run the steps up to the failure again",
-      fingerprint);
+      "same way; use --control to compare each candidate with a correct build",
+      run.results->fingerprint);
+}
+
+bool passes_on_control(Test test, const ShrinkOptions& options) {
+  if (options.control.empty()) return true;
+  test.build = options.control;
+  const ScratchDirectory scratch(options.directory.string() + "-control");
+  const Tally tally = trial(test, std::nullopt, {.batch = options.batch, .directory = scratch.path()});
+  if (tally.passed() > 0) return true;
+  options.report("the control build did not pass: " +
+                 (tally.fingerprints.empty() ? tally.last_reason : tally.fingerprints.begin()->first));
+  return false;
 }
 
 ShrunkRun shrink_run(const RecordedRun& run, const ShrinkOptions& options) {
-  if (const std::string why = why_not_shrunk(run); !why.empty()) throw ConfigError(why);
-  if (run.test.clock.is_simulated) return {.scenario = shrink_exactly(run, options)};
+  if (const std::string why = why_not_shrunk(run, !options.control.empty()); !why.empty()) throw ConfigError(why);
+  if (run.test.clock.is_simulated && !options.is_regression) return {.scenario = shrink_exactly(run, options)};
   Shrinker shrinker(run, options);
-  return run.test.policy.is_schedule ? shrinker.shrink_schedule() : shrinker.shrink_steps();
+  return run.test.policy.is_schedule ? shrinker.shrink_schedule() : shrinker.shrink_steps(run.test.script);
 }
 
 }  // namespace ordeal::harness

@@ -23,13 +23,16 @@ struct ShrinkOptions {
   std::chrono::nanoseconds budget;
   std::chrono::nanoseconds overtime = std::chrono::minutes(5);
   std::function<void(const std::string& line)> report;
+  std::filesystem::path control{};  // a correct build, on which every accepted candidate must pass; empty: none
+  bool is_regression = false;       // the result is a scenario that fails with nearly every seed
 };
 
 // A plan or a scenario that fails as the run did.
 struct Shrunk {
   std::size_t size = 0, size_before = 0;  // in faults, or in steps
   Rate rate;
-  std::string text;  // of its file, with the rate in a comment
+  std::string text;        // of its file, with the rate in a comment
+  int passes_for_fix = 0;  // of a regression test: this many passes in a row are unlikely without a fix
 };
 
 // Both are empty if the failure is too rare, which has then been reported.
@@ -39,7 +42,10 @@ struct ShrunkRun {
 };
 
 // The reason, with a hint; empty: the run can be shrunk.
-std::string why_not_shrunk(const RecordedRun& run);
+std::string why_not_shrunk(const RecordedRun& run, bool has_control = false);
+
+// True if there is no control build.
+bool passes_on_control(Test test, const ShrinkOptions& options);
 
 // Throws ConfigError with why_not_shrunk().
 ShrunkRun shrink_run(const RecordedRun& run, const ShrinkOptions& options);

@@ -1,4 +1,5 @@
 #include "harness/study/shrink/shrink_run.h"
+#include "harness/study/shrink/shrink_rules.h"
 
 #include <gmock/gmock.h>
 
@@ -9,10 +10,44 @@ TEST(WhyNotShrunk, RejectsFailuresThatACorrectSystemCouldShowWithFewerSteps) {
   RecordedRun run{};
   run.results.emplace().fingerprint = "linearizable/stale-read/kill";
   EXPECT_EQ(why_not_shrunk(run), "");
-  for (const char* fingerprint : {"steps/await/kill", "growth/disk/kill"}) {
+  for (const char* fingerprint : {"steps/assert/kill", "growth/disk/kill"}) {
     run.results->fingerprint = fingerprint;
     EXPECT_THAT(why_not_shrunk(run), ::testing::HasSubstr("a correct system could fail"));
+    EXPECT_EQ(why_not_shrunk(run, /*has_control=*/true), "");
   }
+}
+
+script::Script script_with_steps(const std::string& steps) {
+  return script::parse_scenario("name: x\ndescription: x\nsteps: [" + steps + "]", "x.yaml", "raftd").script;
+}
+
+TEST(ShrunkScenarios, KeepTheStepsStrictOnlyIfAStepFoundTheFailure) {
+  using enum checker::Verdict;
+  const std::tuple<const char*, checker::Verdict, bool, std::size_t> cases[] = {
+      {"linearizable/stale/nodes", invalid, false, 1},
+      {"steps/await-leader/nodes", unavailable, true, 1},
+      {"steps/same-state/nodes", invalid, true, 1},
+      {"steps/assert/nodes", invalid, true, 2}};
+  for (const auto& [fingerprint, verdict, is_strict, steps] : cases) {
+    Results failure;
+    failure.fingerprint = fingerprint;
+    failure.verdict = verdict;
+    const auto shrunk = as_shrunk_scenario(script_with_steps("{await: {leader: L}}, {assert: L.term > 1}"), failure);
+    EXPECT_EQ(shrunk.strict, is_strict) << fingerprint;
+    EXPECT_EQ(shrunk.steps.size(), steps) << fingerprint;
+  }
+}
+
+TEST(ShrunkScenarios, DemandNoServiceUnderANewPartition) {
+  const std::string out = "{drop: {as: out, from: n1, to: n2}}, ", back = "{drop: {as: back, from: n2, to: n1}}, ";
+  const std::string write = "{invoke: {at: n3, write: 1}}";
+  const auto keeps = [](const std::string& original, const std::string& candidate) {
+    return keeps_preconditions(script_with_steps(original), script_with_steps(candidate));
+  };
+  EXPECT_TRUE(keeps(out + back + write, write));
+  EXPECT_TRUE(keeps("{sleep: 1s}, " + out + back + write, out + back + write));
+  EXPECT_FALSE(keeps(out + back + write, out + write));
+  EXPECT_FALSE(keeps(out + "{heal: out}, " + write, out + write));
 }
 
 }  // namespace

@@ -1,0 +1,77 @@
+#include "harness/study/shrink/shrink_rules.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "harness/verdict/diagnosis/symptom.h"
+
+namespace ordeal::harness {
+namespace {
+
+// For each step that may demand service under a partition, the partitions that may be active, and the step.
+std::vector<std::vector<script::Action>> partitioned_demands(const script::Script& script) {
+  using script::Action, script::Heal, script::Inject;
+  const auto is_partition = [](const Action& action) {
+    return std::holds_alternative<nemesis::Partition>(std::get<Inject>(action).fault);
+  };
+  std::vector<std::vector<Action>> demands;
+  std::vector<Action> active;
+  for (const script::Step& step : script.steps) {
+    const auto* inject = std::get_if<Inject>(&step.action);
+    const auto* heal = std::get_if<Heal>(&step.action);
+    if (inject != nullptr && is_partition(step.action) &&
+        (!inject->duration || !inject->name.empty() || inject->is_scheduled()))
+      active.push_back(step.action);
+    if (heal != nullptr && heal->kind == Heal::Kind::faults) {
+      std::erase_if(active, [&](const Action& action) {
+        const std::string& name = std::get<Inject>(action).name;
+        return heal->names.empty() ? !name.empty() : std::ranges::count(heal->names, name) > 0;
+      });
+    }
+    if (!active.empty() && (script::awaited<script::Leader>(step) || script::call_in(step))) {
+      demands.push_back(active);
+      demands.back().push_back(step.action);
+    }
+  }
+  return demands;
+}
+
+void drop_assertions(script::Script& script) {
+  using Kind = script::Expectation::Kind;
+  std::erase_if(script.steps, [](const auto& step) { return std::holds_alternative<script::Assert>(step.action); });
+  const auto weaken = [](auto& action) {
+    if constexpr (requires { action.expectation; }) {
+      if (action.expectation.kind == Kind::assert_) action.expectation.kind = Kind::expect;
+    }
+  };
+  for (script::Step& step : script.steps) std::visit(weaken, step.action);
+}
+
+}  // namespace
+
+bool needs_control(const Results& failure) {
+  const auto is = [&](const char* prefix) { return failure.fingerprint.starts_with(prefix); };
+  const bool is_oracle =
+      failure.verdict == checker::Verdict::unavailable || is("steps/same-state") || is("steps/await-same-members");
+  return is("growth/") || (is("steps/") && !is_oracle);
+}
+
+script::Script as_shrunk_scenario(script::Script script, const Results& failure) {
+  script.settings.name = "shrunk-scenario";
+  script.description = "The steps that reproduce a recorded failure";
+  if (needs_control(failure)) return script;
+  const std::string symptom = symptom_of(failure);
+  script.strict &= symptom == outage_symptom || symptom.starts_with("steps/");
+  drop_assertions(script);
+  return script;
+}
+
+bool keeps_preconditions(const script::Script& original, const script::Script& candidate) {
+  if (!candidate.strict) return true;
+  const auto allowed = partitioned_demands(original);
+  return std::ranges::all_of(partitioned_demands(candidate), [&](const auto& demand) {
+    return candidate.settings.nodes == original.settings.nodes && std::ranges::count(allowed, demand) > 0;
+  });
+}
+
+}  // namespace ordeal::harness

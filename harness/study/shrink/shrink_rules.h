@@ -1,0 +1,25 @@
+// Keeps a shrunk script from blaming a correct system. Pure; any thread.
+//
+// The checks of a history hold for any steps, so a script that shows an inconsistency may drop all its expectations. An
+// outage or a failed oracle is found by a step, so that script stays strict. Before a step blames the target, it
+// verifies its own preconditions, such as a running majority, with two exceptions:
+//
+//   Raft need not make progress under every partial partition     only the original's partitions are allowed
+//   an `assert` relies on all the steps before it                 it is dropped, unless a correct build is compared
+
+#pragma once
+
+#include "harness/record/results/results.h"
+#include "harness/spec/script/script.h"
+
+namespace ordeal::harness {
+
+// Whether only a run on a correct build can show that a smaller script still tests something true.
+bool needs_control(const Results& failure);
+
+script::Script as_shrunk_scenario(script::Script script, const Results& failure);
+
+// Whether `candidate` demands service only without partitions, or under those under which `original` does.
+bool keeps_preconditions(const script::Script& original, const script::Script& candidate);
+
+}  // namespace ordeal::harness
