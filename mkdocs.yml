@@ -16,6 +16,7 @@ nav:
   - Guides:
       - guides/install.md
       - guides/test-your-system.md
+      - guides/test-a-raft-library.md
       - guides/maelstrom.md
       - guides/write-an-adapter.md
       - guides/write-a-scenario.md
@@ -38,6 +39,8 @@ nav:
       - reference/cli.md
       - reference/plan.md
       - reference/target.md
+      - reference/test-server.md
+      - reference/raft-events.md
       - reference/scenario.md
       - reference/shipped-scenarios.md
       - reference/campaign.md
@@ -52,6 +55,7 @@ nav:
       - reference/aliases.md
   - Results:
       - results/bugs-found.md
+      - results/raft-libraries.md
       - results/other-systems.md
       - results/mutation-score.md
       - results/diagnosis.md

@@ -7,6 +7,7 @@
 #   ./test.sh clang           all of it built by clang 14
 #   ./test.sh debug           each source compiled by itself, which finds a missing #include and a shadowed name
 #   ./test.sh tidy [FILE...]  clang-tidy over every source and header, or over these
+#   ./test.sh examples [NAME...]  lints, builds and runs the example servers of Raft libraries
 #   ./test.sh PRESET -R NAME  further arguments go to ctest
 #
 # It ends with a list of the steps and tests that it skipped, and why. With ORDEAL_REQUIRE_SANDBOX=1, a test that would
@@ -18,9 +19,9 @@ source cmake/prepare.sh
 preset=${1:-release}
 [ $# -gt 0 ] && shift
 case $preset in
-  release | debug | asan | tsan | tidy) install_missing "${build_packages[@]}" "${test_packages[@]}" "${lint_packages[@]}" ;;
+  release | debug | asan | tsan | tidy | examples) install_missing "${build_packages[@]}" "${test_packages[@]}" "${lint_packages[@]}" ;;
   clang) install_missing "${build_packages[@]}" "${test_packages[@]}" "${lint_packages[@]}" "${clang_packages[@]}" ;;
-  *) echo "usage: ./test.sh [release|debug|asan|tsan|clang|tidy] [ctest arguments]" >&2; exit 2 ;;
+  *) echo "usage: ./test.sh [release|debug|asan|tsan|clang|tidy|examples] [ctest arguments]" >&2; exit 2 ;;
 esac
 
 skipped_steps=()
@@ -41,7 +42,7 @@ tidy() {  # <files
 }
 
 # The release preset lints everything that differs from this commit. Advance it only to a commit at which
-# `./test.sh tidy` passes.
+# `./test.sh tidy` and the examples' linters pass.
 tidy_baseline=43bbe065
 
 # Fails if the history lacks the baseline, as in a shallow clone, or if the checks have changed.
@@ -67,7 +68,27 @@ if [ "$preset" = tidy ]; then
   exit
 fi
 
+if [ "$preset" = examples ]; then
+  install_missing "${example_packages[@]}"
+  build release ordeal
+  [ $# -gt 0 ] || set -- configs/libraries/*
+  for example in "$@"; do
+    cmake/example_test.sh build/release/bin/ordeal "${example##*/}" lint run
+  done
+  exit
+fi
+
 failed=()
+try_example() {  # NAME STEP
+  local status=0
+  cmake/example_test.sh build/release/bin/ordeal "$@" || status=$?
+  case $status in
+    0) ;;
+    77) skipped_steps+=("the step $2 of the example $1: its toolchain is missing") ;;
+    *) failed+=("the step $2 of the example $1") ;;
+  esac
+}
+
 build "$preset"
 if [ "$preset" = release ]; then
   # A patch that went stale fails here, by name. It takes three minutes, which CI lacks after a build from nothing.
@@ -106,6 +127,11 @@ fi
 if [ -n "$background" ]; then
   wait "$background" || failed+=("tests ($test_results/one-thread.log)")
   cat "$test_results/one-thread.log"
+  for example in configs/libraries/*; do
+    git diff --quiet "$tidy_baseline" -- "$example" 2>/dev/null || try_example "${example##*/}" lint
+  done
+  try_example etcd-raft run
+  skipped_steps+=("running the other examples, and linting unchanged ones: run ./test.sh examples")
 fi
 if [ ${#failed[@]} -gt 0 ]; then
   printf 'FAILED: %s\n' "${failed[@]}" >&2

@@ -23,6 +23,8 @@ target_packages=(etcd-server redis-server redis-sentinel zookeeper nats-server o
                  patroni postgresql-15 python3-pysyncobj python3-bson skopeo umoci
                  munge slurmctld slurmd slurm-client openssh-server uidmap)  # real systems, which tests run if they can
 conda_packages=(consul=1.7.3 mongodb=7.0)  # the same, from conda-forge, if micromamba is installed
+command -v go >/dev/null || conda_packages+=(go-nocgo)  # for an example server; the Go of Debian 12 is too old
+example_packages=(default-jdk-headless maven)
 clang_packages=(clang-14 libclang-rt-14-dev llvm-14)
 tidy_packages=(clang-14 libclang-14-dev llvm-14-dev)  # for tidy_scope.cc
 

@@ -14,7 +14,7 @@ type fields map[string]any
 
 // emit prints a Raft event with one unbuffered write, so that events stay whole and in order.
 func emit(kind string, f fields) {
-	f["time"] = float64(time.Now().UnixMicro()) / 1e6
+	f["time"] = time.Now().UTC()
 	object, _ := json.Marshal(f)
 	fmt.Printf("{\"raft\":%q,%s\n", kind, object[1:])
 }

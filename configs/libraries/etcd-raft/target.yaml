@@ -14,4 +14,5 @@ knobs:
     usual: []
     often: [--snapshot-entries=50]
     always: [--snapshot-entries=2]
+raft-events: {log: stdout}
 log-alarms: ["panic", "fatal"]

@@ -13,4 +13,5 @@ knobs:
     usual: []
     often: [--snapshot-entries=50]
     always: [--snapshot-entries=2]
+raft-events: {log: stdout}
 log-alarms: ["panicked at"]

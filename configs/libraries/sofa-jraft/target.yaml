@@ -24,4 +24,5 @@ knobs:
     usual: []
     often: [--snapshot-entries=50]
     always: [--snapshot-entries=2]
+raft-events: {log: stdout}
 log-alarms: [{matches: "^fatal: "}, AssertionError, OutOfMemoryError]

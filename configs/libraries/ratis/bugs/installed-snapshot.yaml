@@ -1,5 +1,5 @@
 # Ratis 3.3.0 does not sync a snapshot that it receives, so it fails this scenario:
-#   ordeal scenario ./installed-snapshot.yaml --target ./target.yaml
+#   ordeal scenario bugs/installed-snapshot.yaml --target ./target.yaml
 name: installed-snapshot
 description: A follower survives a power failure after it has installed a snapshot
 knobs: {snapshots: often}

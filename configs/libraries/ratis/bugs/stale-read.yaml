@@ -1,5 +1,5 @@
 # Ratis 3.3.0 confirms its leadership only once per commit index, so it fails this scenario:
-#   ordeal scenario ./stale-read.yaml --target ./target.yaml
+#   ordeal scenario bugs/stale-read.yaml --target ./target.yaml
 name: stale-read
 description: An isolated leader confirms every read, even if its commit index has not changed
 steps:
