@@ -70,7 +70,8 @@ class ServerComparison {
         all.push_back(node_of(name));
         if (opposes(name)) opponents.push_back(all.back());
       }
-      return fmt::format("{} (of the voters {})", fmt::join(opponents, " and "), fmt::join(all, ", "));
+      return fmt::format("{} (of the voters {})", fmt::join(opponents, opponents.size() == 2 ? " and " : ", "),
+                         fmt::join(all, ", "));
     }
     return "";
   }

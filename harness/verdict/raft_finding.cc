@@ -130,6 +130,11 @@ class RaftEventLogs {
       finding_.details.push_back(fmt::format("{}:{}: {}", log_of(event.node), event.line, elided(line.text, 300)));
       broken.time = std::max(broken.time, line.time);
       others.erase(event.node);
+      if (line.time - line.earliest > std::chrono::milliseconds(250)) {
+        finding_.not_checked = {
+            "the events have no timestamps, so the rule may have been broken long before the time shown"};
+        others.clear();
+      }
       if (event.removes_entries) {
         shown.push_back(line);
         --shown.back().number;

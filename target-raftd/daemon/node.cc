@@ -8,7 +8,6 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cassert>
-#include <cstdio>
 #include <random>
 #include <stdexcept>
 #include <utility>
@@ -62,11 +61,6 @@ storage::DataFolder::Options folder_options(const Flags& flags) {
           .node = flags.id,
           .bootstrap = bootstrap(flags),
           .segment_bytes = flags.segment_bytes()};
-}
-
-void print_event(const std::string& line) {
-  std::puts(line.c_str());
-  std::fflush(stdout);
 }
 
 kv::Store store_of(const raft::Snapshot& snapshot, const Flags& flags) {

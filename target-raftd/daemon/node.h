@@ -88,6 +88,7 @@ class Node {
   void identified(std::uint64_t up_to);
   void on_lost_folder(raft::NodeId by, std::uint64_t incarnation);
   void note_changes();
+  static void print_event(const std::string& object);
   void fail(const std::string& why);
 
   boost::asio::io_context& loop_;

@@ -1,4 +1,10 @@
-// Reports the status and the metrics of a node, each within one turn of the loop, so each answer is a consistent view.
+// Reports the events, status and metrics of a node, each within one turn of the loop, so each answer is a consistent
+// view.
+
+#include <fmt/chrono.h>
+
+#include <chrono>
+#include <cstdio>
 
 #include "target-raftd/daemon/node.h"
 
@@ -43,6 +49,14 @@ MetricsReport Node::metrics() const {
                             .dropped = counters.dropped});
   }
   return report;
+}
+
+void Node::print_event(const std::string& object) {
+  using namespace std::chrono_literals;
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  fmt::print("{},\"time\":\"{:%FT%T}.{:06}Z\"}}\n", object.substr(0, object.size() - 1), fmt::gmtime(now / 1s),
+             now % 1s / 1us);
+  std::fflush(stdout);
 }
 
 }  // namespace raftd::daemon

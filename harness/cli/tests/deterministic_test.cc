@@ -100,15 +100,28 @@ TEST_F(DeterministicMode, FindsTheFaultThatCausedAFailureAndShrinksToIt) {
   EXPECT_EQ(ordeal({"scenario", "run/shrunk-scenario.yaml", "--target=./mine.yaml", "--deterministic"}).exit_code, 1);
 }
 
-TEST_F(DeterministicMode, TurnsAnOutageIntoARegressionTestThatACorrectBuildPasses) {
+TEST_F(DeterministicMode, ShrinksAnOutageToStepsThatACorrectBuildPasses) {
   const fs::path raftd = fs::path(ORDEAL_PROGRAM).replace_filename("raftd");
   const std::string broken = "--binary=" + raftd.string() + "-mutant-transfer-drop";
   ASSERT_EQ(ordeal({"scenario", "failed-hand-over-ends", broken, "--deterministic", "--run-dir=run"}).exit_code, 1);
-  const Finished shrunk = ordeal({"shrink", "run", "--regression", "--control", raftd});
-  EXPECT_TRUE(has_parts(shrunk.out, {"10 of 10", "3 seeds in a row", "passed on"})) << shrunk.err;
-  EXPECT_FALSE(contains(stored("regression.yaml"), "caught-up"));
-  EXPECT_EQ(ordeal({"scenario", "run/regression.yaml", "--deterministic", "--seed=900", broken}).exit_code, 1);
-  EXPECT_EQ(ordeal({"scenario", "run/regression.yaml", "--deterministic", "--test-count=3"}).exit_code, 0);
+  const Finished shrunk = ordeal({"shrink", "run", "--control", raftd});
+  EXPECT_TRUE(has_parts(shrunk.out, {"4 (originally 9)", "passed on"})) << shrunk.err;
+  EXPECT_EQ(ordeal({"scenario", "run/shrunk-scenario.yaml", "--deterministic"}).exit_code, 0);
+}
+
+TEST_F(DeterministicMode, WritesARegressionTestThatFailsWithOtherSeedsUntilTheFix) {
+  ASSERT_EQ(run_steps("rm -f data/*").exit_code, 1);
+  const Finished shrunk = ordeal({"shrink", "run", "--regression"});
+  EXPECT_TRUE(has_parts(shrunk.out, {"10 of 10", "3 seeds in a row"})) << shrunk.err;
+  EXPECT_FALSE(contains(stored("regression.yaml"), "pause"));
+  const auto repeat = [this] {
+    return ordeal({"scenario", "run/regression.yaml", "--target=./mine.yaml", "--deterministic", "--seed=900",
+                   "--test-count=3"})
+        .out;
+  };
+  EXPECT_TRUE(contains(repeat(), "3 failed"));
+  write_target("");
+  EXPECT_TRUE(contains(repeat(), "3 passed"));
   EXPECT_TRUE(contains(ordeal({"report", "run", "--bundle"}).out, "regression.yaml"));
 }
 

@@ -1,5 +1,6 @@
 package kv;
 
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -10,6 +11,7 @@ final class Events {
   static void print(String kind, Map<String, ?> fields) {
     var event = new LinkedHashMap<String, Object>();
     event.put("raft", kind); // ordeal recognizes an event by its first key.
+    event.put("time", Instant.now().toString());
     event.putAll(fields);
     System.out.print(Store.JSON.toJson(event) + "\n");
   }
