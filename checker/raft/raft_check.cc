@@ -180,7 +180,8 @@ class ServerReader {
     const std::uint64_t first = present.term == event.term ? present.last + 1 : event.index;
     if (first <= last) {
       // An entry whose term is unknown may merely be stored again.
-      if (first <= log_.terms.last().index && log_.terms.term_at(first) == 0) log_ = {};
+      const EntryId end = log_.terms.last();
+      if (first <= end.index && event.term <= end.term && log_.terms.term_at(first) == 0) log_ = {};
       remove_from(first, /*by_restart=*/false);
       check_append_only(event.term);
       if (event.synced) check_parent({first, event.term});

@@ -240,6 +240,8 @@ void ClusterSession::stop() {
   }
   for (const nemesis::Node& node : cluster_.stop_all()) say(fmt::format("{} did not stop and was killed", node));
   if (sampler_) sampler_->finish();
+  // The check needs them to place events without a timestamp.
+  if (sampler_ && target_.raft_events) write_file(options_.folder.path() / samples_file, sampler_->finish().to_csv());
   add_versions_to_starts(options_.folder.path(), options_.target, options_.binary, options_.origin.build.version);
   rethrow_failures();
 }

@@ -88,6 +88,7 @@ TEST(RaftEvents, NameTheBrokenRuleAndPassOnItsCorrectTwins) {
        "election safety: n1 became the leader of term 2, although n2 and n3",
        {"vote term=2 for=1; ", "restart; ", "dropped; ", "restart; start term=2 for=1 last=0@0; "}},
       {"append 1@1 count=2; leader term=2; append {}", "2@2", "leader append-only: n1", {"3@2", "2@3"}},
+      {"snapshot 9@3; leader term=4; append {}", "5@4", "leader append-only", {"10@4", "5@3"}},
       {"commit 5@2 leader_term=2|leader {}",
        "term=3 last=6@1",
        "leader completeness",

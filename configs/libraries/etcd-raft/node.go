@@ -87,6 +87,7 @@ func (n *node) flush() {
 		n.reportElection(rd, old, last)
 		n.restore(rd.Snapshot)
 		n.reportLog(rd, old, last)
+		n.publishStatus() // Otherwise a follower could report entries that its leader seems to lack.
 		for _, m := range rd.Messages {
 			n.transport.send(m)
 		}
