@@ -84,7 +84,7 @@ try_example() {  # NAME STEP
   cmake/example_test.sh build/release/bin/ordeal "$@" || status=$?
   case $status in
     0) ;;
-    77) skipped_steps+=("the step $2 of the example $1: its toolchain is missing") ;;
+    77) skipped_steps+=("the step $2 of the example $1: its toolchain or the sandbox is unavailable") ;;
     *) failed+=("the step $2 of the example $1") ;;
   esac
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Follows the guide "Test a Raft library" for one example: example_test.sh ORDEAL NAME STEP...
-# The steps are `lint` and `run`. Exits with 77 if the example's toolchain is missing.
+# The steps are `lint` and `run`. Exits with 77 if the example's toolchain or the sandbox is unavailable.
 set -euo pipefail
 ordeal=$(realpath "$1") name=$2
 shift 2
@@ -28,6 +28,7 @@ for step in "$@"; do
     lint) ./lint.sh ;;
     run)
       ./build.sh
+      [ -n "${ORDEAL_REQUIRE_SANDBOX:-}" ] || unshare --map-root-user --net true || exit 77
       "$ordeal" targets check ./target.yaml
       "$ordeal" scenario snapshot-carries-members --target ./target.yaml
       ;;
