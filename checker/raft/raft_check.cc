@@ -1,5 +1,7 @@
 #include "checker/raft/raft_check.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <boost/unordered/unordered_flat_map.hpp>
@@ -11,9 +13,12 @@
 namespace ordeal::checker {
 namespace {
 
-constexpr std::array<std::pair<std::string_view, std::string_view>, 9> raft_rules{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 11> raft_rules{{
     {"one vote per term", "A server votes for at most one candidate in a term, even across restarts."},
     {"persistent state", "The term, the vote and the log survive a restart once they are stored."},
+    {"latest configuration", "A server uses the latest configuration in its log, whether or not it is committed."},
+    {"one change at a time",
+     "A leader changes the voters only after it has committed its previous change, and an entry of its own term."},
     {"election safety", "A term has at most one leader, which a majority of the voters has elected."},
     {"leader append-only", "A leader never removes or overwrites entries in its own log."},
     {"leader completeness", "A leader has every entry that was committed in an earlier term."},
@@ -23,15 +28,23 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 9> raft_rule
     {"truncation rule", "A follower removes only entries that conflict with the leader's, so never a committed one."},
 }};
 
-// The first hash that was reported, by index and term.
-using ReportedHashes =
-    boost::unordered_flat_map<std::pair<std::uint64_t, std::uint64_t>, std::pair<std::uint64_t, RaftFacts::Origin>>;
+// What the first server reported about an entry, by index and term.
+struct EntryReports {
+  using ByEntry =
+      boost::unordered_flat_map<std::pair<std::uint64_t, std::uint64_t>, std::pair<std::uint64_t, RaftFacts::Origin>>;
+  ByEntry hashes, configurations;
+};
+
+std::string voters_text(const VoterSets& sets) {
+  return fmt::format("{}{}{}", fmt::join(sets.voters, ", "), sets.old_voters.empty() ? "" : " jointly with ",
+                     fmt::join(sets.old_voters, ", "));
+}
 
 // Follows the events of one server, and adds to the facts.
 class ServerReader {
  public:
-  ServerReader(RaftFacts& facts, ReportedHashes& hashes)
-      : facts_(facts), hashes_(hashes), here_{.server = facts.servers.size() - 1} {}
+  ServerReader(RaftFacts& facts, EntryReports& reports)
+      : facts_(facts), reports_(reports), here_{.server = facts.servers.size() - 1} {}
 
   void observe(const RaftEvent& event) {
     using enum RaftEvent::Kind;
@@ -89,6 +102,9 @@ class ServerReader {
   using Entry = RaftFacts::Entry;
 
   RaftFacts::Server& server() { return facts_.servers[here_.server]; }
+  std::string name_beside(const Origin& other) {
+    return other.server == here_.server ? "later the same server" : server().node;
+  }
   void checks(RaftRule rule) { facts_.verdict.checked.insert(rule); }
 
   void complete_from(std::uint64_t term) {
@@ -114,6 +130,7 @@ class ServerReader {
       log_ = {};
     }
     here_.term = event.term;
+    if (event.last) compare_voters(*event.last, event.configuration);
     // After a kill, the server may have recovered writes that were never synced.
     if (event.candidate && !event.candidate->empty())
       server().votes[event.term].push_back({*event.candidate, here_, starts_, /*synced=*/false});
@@ -156,6 +173,7 @@ class ServerReader {
     if (event.last && !term.elected_with) term.elected_with = Entry{*event.last, here_};
     process_.election = Entry{{0, event.term}, here_};
     process_.removal.reset();
+    process_.decided = process_.changed = 0;
   }
 
   RaftFacts::Decision decide(EntryId entry) {
@@ -190,6 +208,49 @@ class ServerReader {
     hold({last, event.term});
     if (synced_) log_.synced = std::max(log_.synced, last);
     if (event.synced && event.hash) compare_hash({event.index, event.term}, *event.hash);
+    if (event.synced) store_voters(event);
+  }
+
+  // Logs that end with the same entry are identical, so they have the same latest configuration.
+  void compare_voters(EntryId last, VoterSets sets) {
+    if (sets.voters.empty() || last.index == 0) return;
+    checks(RaftRule::latest_configuration);
+    std::ranges::sort(sets.voters);
+    std::ranges::sort(sets.old_voters);
+    std::vector<VoterSets>& all = facts_.configurations;
+    if (all[process_.logged.configuration] != sets) {
+      process_.logged.configuration = all.size();
+      all.push_back(sets);
+    }
+    process_.logged.last = last;
+    const auto& [first, origin] =
+        reports_.configurations.try_emplace({last.index, last.term}, process_.logged.configuration, here_)
+            .first->second;
+    if (all[first] == sets) return;
+    facts_.report(RaftRule::latest_configuration, {last.index, std::max(here_.term, origin.term)}, {origin, here_},
+                  "with a log that ended at entry {} of term {}, {} used the voters {}, but {} used {}", last.index,
+                  last.term, facts_.node(origin), voters_text(all[first]), name_beside(origin), voters_text(sets));
+  }
+
+  void store_voters(const RaftEvent& append) {
+    const LoggedVoters before = process_.logged;
+    const std::uint64_t last = append.index + append.count - 1;
+    compare_voters({last, append.term}, append.configuration);
+    if (!process_.election || before.configuration == 0 || before.configuration == process_.logged.configuration)
+      return;
+    // The change must be in one of the leader's own entries.
+    if (process_.election->id.term != append.term || log_.terms.term_at(before.last.index) != before.last.term ||
+        log_.terms.term_at(before.last.index + 1) != append.term)
+      return;
+    checks(RaftRule::one_change);
+    const bool is_joint =
+        !facts_.configurations[before.configuration].old_voters.empty() || !append.configuration.old_voters.empty();
+    const bool is_pending = std::exchange(process_.changed, before.last.index + 1) > process_.decided;
+    if (!is_pending && (is_joint || process_.decided > 0)) return;
+    facts_.report(RaftRule::one_change, {last, append.term}, {process_.election->origin, here_},
+                  "{}, the leader of term {}, changed the voters to {} before it had committed {}", server().node,
+                  append.term, voters_text(append.configuration),
+                  is_pending ? "its previous change" : "an entry of its own term");
   }
 
   // A deposed leader truncates, too, but it replaces the entries with those of another term.
@@ -253,7 +314,11 @@ class ServerReader {
     const Entry entry{{event.index, event.term}, here_};
     if (event.hash) compare_hash({event.index, 0}, *event.hash);
     if (event.term == 0) return;
-    if (event.leader_term > 0) facts_.terms[event.leader_term].commits.push_back(decide(entry.id));
+    if (event.leader_term > 0) {
+      facts_.terms[event.leader_term].commits.push_back(decide(entry.id));
+      facts_.has_commits = true;
+      process_.decided = std::max(process_.decided, event.index);
+    }
     if (event.index > committed() && log_.terms.term_at(event.index) == event.term) log_.committed = entry;
     RaftFacts::Term& term = facts_.terms[event.term];
     if (!term.first_committed || event.index < term.first_committed->id.index) term.first_committed = entry;
@@ -264,11 +329,10 @@ class ServerReader {
   void compare_hash(EntryId entry, std::uint64_t hash) {
     const RaftRule rule = entry.term == 0 ? RaftRule::state_machine_safety : RaftRule::log_matching;
     checks(rule);
-    const auto& [first, origin] = hashes_.try_emplace({entry.index, entry.term}, hash, here_).first->second;
+    const auto& [first, origin] = reports_.hashes.try_emplace({entry.index, entry.term}, hash, here_).first->second;
     if (first == hash) return;
     facts_.report(rule, {entry.index, std::max(here_.term, origin.term)}, {origin, here_},
-                  "{} and {} {} entry {} with different hashes", facts_.node(origin),
-                  origin.server == here_.server ? "later the same server" : server().node,
+                  "{} and {} {} entry {} with different hashes", facts_.node(origin), name_beside(origin),
                   entry.term == 0 ? "applied" : "stored", entry.index);
   }
 
@@ -282,13 +346,19 @@ class ServerReader {
     std::uint64_t synced = 0;
     std::optional<Entry> committed{};
   };
+  struct LoggedVoters {
+    EntryId last{};
+    std::size_t configuration = 0;
+  };
   struct VolatileState {
+    LoggedVoters logged{};
+    std::uint64_t decided = 0, changed = 0;  // as the leader: its commit index, and the least index of its last change
     std::size_t configuration = 0, previous_configuration = 0;
     std::optional<Entry> election{}, removal{};  // the removal since the last append
   };
 
   RaftFacts& facts_;
-  ReportedHashes& hashes_;
+  EntryReports& reports_;
   Origin here_;         // of the current event
   bool synced_ = true;  // likewise
   std::uint64_t starts_ = 1;
@@ -311,7 +381,7 @@ std::string_view rule_statement(RaftRule rule) {
 
 struct RaftCheck::State {
   RaftFacts facts;
-  ReportedHashes hashes;
+  EntryReports reports;
   std::optional<ServerReader> reader;
 };
 
@@ -321,7 +391,7 @@ RaftCheck::~RaftCheck() = default;
 void RaftCheck::begin_server(const std::string& node, const std::string& id, bool is_damaged) {
   if (state_->reader) state_->reader->finish();
   state_->facts.servers.push_back({node, id, is_damaged});
-  state_->reader.emplace(state_->facts, state_->hashes);
+  state_->reader.emplace(state_->facts, state_->reports);
 }
 
 void RaftCheck::observe(const RaftEvent& event) {
@@ -353,6 +423,10 @@ RaftVerdict RaftCheck::finish() && {
   if (state_->reader) state_->reader->finish();
   RaftFacts& facts = state_->facts;
   compare_servers(facts);
+  if (!facts.has_commits) {  // so every change has seemed too early
+    facts.violations.erase(RaftRule::one_change);
+    facts.verdict.checked.erase(RaftRule::one_change);
+  }
   for (auto& [rule, violation] : facts.violations) facts.verdict.violations.push_back(std::move(violation));
   std::ranges::stable_sort(facts.verdict.violations, {}, &RaftViolation::term);
   return std::move(facts.verdict);

@@ -29,6 +29,8 @@ namespace ordeal::checker {
 enum class RaftRule : std::uint8_t {
   one_vote,
   persistent_state,
+  latest_configuration,
+  one_change,
   election_safety,
   leader_append_only,
   leader_completeness,

@@ -66,7 +66,7 @@ struct RaftFacts {
   std::map<std::uint64_t, Term> terms;
   std::vector<VoterSets> configurations = std::vector<VoterSets>(1);
   std::vector<Removal> removals;
-  bool has_votes = false;
+  bool has_votes = false, has_commits = false;
   std::map<RaftRule, RaftViolation> violations;
   RaftVerdict verdict;
 

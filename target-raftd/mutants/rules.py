@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Compares the first broken rule of each mutant with rules.tsv, and prints a table for docs/results/diagnosis.md.
 
-Each mutant runs its own plan and then generated scenarios, in deterministic mode, until its events break a rule.
+Each mutant runs its own plan, the shipped scenarios and then generated ones, in deterministic mode, until its events
+break a rule.
 """
 import argparse
 import json
@@ -21,16 +22,19 @@ def tests_of(mutant: str, seeds: int) -> Iterator[list[str]]:
     elif plan != "general":
         yield ["run", str(MUTANTS.parents[1] / f"configs/mutants/{plan}.yaml"), "--seed=1", "--rate=100",
                "--time-limit=30"]
+    for scenario in sorted((MUTANTS.parents[1] / "configs/scenarios").glob("*.yaml")):
+        yield ["scenario", scenario.stem]
     for seed in range(1, seeds + 1):
         yield ["scenario", "random", f"--seed={seed}"]
 
 
 def first_rule(ordeal: Path, store: Path, mutant: str, seeds: int) -> str:
+    binary = (ordeal.parent / f"raftd-mutant-{mutant}").resolve(strict=True)
     for number, test in enumerate(tests_of(mutant, seeds)):
         results = store / mutant / str(number) / "results.json"
         if not results.parent.exists():
             subprocess.run([ordeal, *test, "--target=raftd-events", "--deterministic", "--compact",
-                            f"--binary={ordeal.parent}/raftd-mutant-{mutant}", f"--run-dir={results.parent}"],
+                            f"--binary={binary}", f"--run-dir={results.parent}"],
                            capture_output=True, check=False)
         if results.exists() and (broken := json.loads(results.read_text())["broken_rule"]):
             return str(broken["rule"])

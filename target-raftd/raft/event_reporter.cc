@@ -7,16 +7,26 @@
 #include <utility>
 
 namespace raftd::raft {
+namespace {
 
-void EventReporter::started(const Persisted& found, std::uint64_t state_hash) {
+std::vector<NodeId> voter_ids(const Configuration& configuration) {
+  std::vector<NodeId> voters;
+  for (const auto& [id, member] : configuration.members) {
+    if (member.voter) voters.push_back(id);
+  }
+  return voters;
+}
+
+}  // namespace
+
+void EventReporter::started(const Raft& raft, const HardState& found, LogPosition snapshot, std::uint64_t state_hash) {
   if (!print_) return;
-  const auto& [term, vote] = found.hard_state;
-  const LogPosition last =
-      found.entries.empty() ? found.log_base : LogPosition{found.entries.back().term, found.entries.back().index};
-  before_.last_log = last;
-  print_(fmt::format(R"({{"raft":"start","term":{},"for":{},"last_index":{},"last_term":{}}})", term,
-                     vote ? std::to_string(*vote) : "null", last.index, last.term));
-  if (found.snapshot.meta.position.index > 0) applied(found.snapshot.meta.position, state_hash);
+  const auto& [term, vote] = found;
+  const LogPosition last = before_.last_log = raft.status().last_log;
+  print_(fmt::format(R"({{"raft":"start","term":{},"for":{},"last_index":{},"last_term":{},"voters":[{}]}})", term,
+                     vote ? std::to_string(*vote) : "null", last.index, last.term,
+                     fmt::join(voter_ids(raft.configuration()), ",")));
+  if (snapshot.index > 0) applied(snapshot, state_hash);
 }
 
 void EventReporter::took(const Raft& raft, const Effects& effects) {
@@ -45,10 +55,7 @@ void EventReporter::took(const Raft& raft, const Effects& effects) {
 }
 
 void EventReporter::report_configuration(const Configuration& configuration) {
-  std::vector<NodeId> voters;
-  for (const auto& [id, member] : configuration.members) {
-    if (member.voter) voters.push_back(id);
-  }
+  const std::vector<NodeId> voters = voter_ids(configuration);
   if (std::exchange(voters_, voters) != voters)
     print_(fmt::format(R"({{"raft":"configuration","voters":[{}]}})", fmt::join(voters, ",")));
 }
@@ -72,10 +79,11 @@ void EventReporter::report_entries(const Effects& effects) {
     const LogPosition position = effects.install->meta.position;
     print_in_order(fmt::format(R"({{"raft":"snapshot","index":{},"term":{}}})", position.index, position.term));
   }
-  for (auto first = effects.entries.begin(), end = first; first != effects.entries.end(); first = end) {
-    end = std::find_if(first, effects.entries.end(), [&](const Entry& entry) { return entry.term != first->term; });
-    print_in_order(
-        fmt::format(R"({{"raft":"append","index":{},"term":{},"count":{}}})", first->index, first->term, end - first));
+  for (const Entry& entry : effects.entries) {
+    const bool is_last = &entry == &effects.entries.back();
+    print_in_order(fmt::format(R"({{"raft":"append","index":{},"term":{},"hash":"{:x}"{}}})", entry.index, entry.term,
+                               std::hash<std::string>()(entry.command),
+                               is_last ? fmt::format(R"(,"voters":[{}])", fmt::join(voters_, ",")) : ""));
   }
 }
 
