@@ -144,6 +144,18 @@ TEST_F(MembershipInjectorTest, ARemovalWithoutAResponseCountsWhenItIsCommitted) 
   EXPECT_EQ(change.progress().removed, 1);
 }
 
+TEST_F(MembershipInjectorTest, APromotionAddsAMissingLearnerOnlyIfAnEarlierAttemptMayHaveRemovedIt) {
+  for (const bool was_attempted : {true, false}) {
+    control.now = {{"n5", "5"}, {"n1", "1", /*voter=*/false}};
+    Reconfiguration change(cluster, control, *injector,
+                           {.nodes = {"n1"}, .wanted = {{"n1", true}}, .step = MemberChange::What::promote});
+    if (was_attempted) change.advance("n5");
+    control.now.pop_back();
+    for (int round = 0; round < 3; ++round) change.advance("n5");
+    EXPECT_EQ(change.progress().done, was_attempted) << change.progress().said;
+  }
+}
+
 TEST_F(MembershipInjectorTest, TheLeaderIsBelievedIfNoOtherNodeListsTheMembers) {
   control.of_followers = Members();
   const Membership removal{.kind = MembershipKind::remove_follower};

@@ -54,7 +54,9 @@ void Reconfiguration::advance(const std::optional<Node>& asked, std::unique_lock
   progress_.failed = is_only_attempt;
   if (!asked || !read_members(*asked)) return;
   const std::optional<MemberChange> change = next();
-  if (goal_.step == What::promote && change && change->what != What::promote) {
+  // Some targets promote by removing the learner and adding a voter. If that is interrupted, it must join again.
+  const bool may_rejoin = change && goal_.retries && roster_.promoting.contains(change->member.node);
+  if (goal_.step == What::promote && change && change->what != What::promote && !may_rejoin) {
     progress_.said = change->member.node + " is not a member";
     return;
   }
@@ -179,7 +181,10 @@ std::optional<MemberChange> Reconfiguration::next() const {
 void Reconfiguration::finish() {
   if (!confirm()) return;
   progress_.done = true;
-  for (const Node& node : goal_.nodes) roster_.joining.erase(node);
+  for (const Node& node : goal_.nodes) {
+    roster_.joining.erase(node);
+    roster_.promoting.erase(node);
+  }
   const bool is_certain = roster_.open_requests.empty() && roster_.joining.empty();
   if (roster_.voters) set_voters(is_certain ? nodes_that(/*vote=*/true, progress_.members) : Nodes());
 }
@@ -229,6 +234,7 @@ void Reconfiguration::promote(const Member& member) {
   } else if (goal_.min_voters && !may_promote(member.node, view())) {
     progress_.said = member.node + " cannot be promoted because it is not running";
   } else {
+    roster_.promoting.insert(member.node);
     send(What::promote, {member});
   }
 }

@@ -30,6 +30,7 @@ struct Roster {
   Nodes learners;                         // as of the last committed member list
   Nodes removed;                          // their removal is committed, but they may still run
   std::map<Node, Time> joining;           // when these new servers started; they do not have their role yet
+  Nodes promoting{};                      // their promotion was requested, and is not committed
   std::map<Node, Request> open_requests;  // neither rejected nor seen to be committed
   bool followers_list_members = false;    // in some systems, only the leader does
   std::uint64_t revision = 0;             // counts requests; a list that was read before the latest one may be outdated
