@@ -13,6 +13,8 @@
 #include "harness/record/events/run_events.h"
 #include "harness/record/testing/small_plan.h"
 #include "harness/record/testing/temporary_directory.h"
+#include "harness/report/testing/sample_runs.h"
+#include "harness/verdict/diagnosis/find_suspects.h"
 
 namespace ordeal::harness {
 namespace {
@@ -99,6 +101,25 @@ TEST(Agreement, IsRequiredUnlessTheViolationIsPermittedOrAnEarlierVersionRecorde
       EXPECT_NO_THROW(require_agreement(judgement, run.folder));
     }
   }
+}
+
+TEST(SuspectsOfAnOutage, ExcludeWhatHappenedAfterItBegan) {
+  WrittenRun run;
+  run.end();
+  Results results;
+  results.verdict = Verdict::unavailable;
+  results.fingerprint = "availability/no-fault";
+  results.load_ended = 30s;
+  results.findings = {{.check = "availability", .verdict = results.verdict, .summary = "from 10.000 s to 30.000 s"}};
+  checker::History history;
+  for (const auto& [time, node] : {std::pair(9s, "n1"), std::pair(20s, "n2")}) {
+    history.push_back(fault_event({.id = history.size() + 1, .at = time, .lasting = 1s, .fault = nemesis::Pause{}},
+                                  "injected", {.nodes = {node}}, {.effect = true}));
+    history.back().time = time;
+  }
+  EXPECT_THAT(find_suspects(results, digest_of(history), run.folder, 3),
+              testing::AllOf(testing::Contains(testing::HasSubstr("n1")),
+                             testing::Each(testing::Not(testing::HasSubstr("n2")))));
 }
 
 TEST(Judge, ChecksTheBackgroundLoadOfAScenario) {

@@ -52,6 +52,21 @@ TEST(ReportHtml, HoldsTheVerdictItsMeaningAndEveryFinding) {
   }
 }
 
+TEST(ReportHtml, DrawsTheLogsOfABrokenRuleBesideTheRequestsThatPrecededIt) {
+  using namespace std::chrono_literals;
+  SampleRun run = sample_run({.verdict = Verdict::invalid, .operations = 100});
+  const RaftLogRow log{.node = "<script>", .last_index = 6, .committed = 5, .terms = {0, 7, 9, 0}};
+  run.results.broken_rule = BrokenRule{.rule = "log matching", .time = 2s, .index = 6, .first_index = 4, .logs = {log}};
+  run.links.requests_at_broken_rule = {
+      {.index = 0, .time = 1s, .process = 1, .type = checker::EventType::invoke, .f = "read", .key = "earlier-key"},
+      {.index = 1, .time = 3s, .process = 2, .type = checker::EventType::invoke, .f = "read", .key = "later-key"}};
+  const std::string html = html_of(run);
+  EXPECT_TRUE(
+      has_parts(html, {"First broken rule: log matching", ">?</span>", R"(class="t1 committed">7<)",
+                       R"(<td class="disputed"><span class="t2">9</span></td><td class=""></td>)", "earlier-key"}));
+  EXPECT_FALSE(contains(html, "later-key"));
+}
+
 TEST(ReportHtml, TheWorstFindingComesFirst) {
   const std::string html = html_of(sample_run({.verdict = Verdict::unavailable, .operations = 100}));
   EXPECT_LT(html.find("n4 served no linearizable read"), html.find("All 611 keys"));
