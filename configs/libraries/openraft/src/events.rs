@@ -3,7 +3,12 @@
 /// Prints one event, such as `event!("term", "term": 4)`. `raft` must be the first key, but `json!` sorts the keys.
 macro_rules! event {
     ($kind:literal, $($fields:tt)+) => {
-        println!("{{\"raft\":\"{}\",{}", $kind, &serde_json::json!({$($fields)+}).to_string()[1..])
+        println!(
+            "{{\"raft\":\"{}\",\"time\":\"{}\",{}",
+            $kind,
+            humantime::format_rfc3339_micros(std::time::SystemTime::now()),
+            &serde_json::json!({$($fields)+}).to_string()[1..]
+        )
     };
 }
 
