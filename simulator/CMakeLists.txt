@@ -17,6 +17,7 @@ file(CONFIGURE OUTPUT generated/call_names.inc CONTENT "${calls}")
 
 ordeal_library(simulator
   SOURCES model/network.cc model/tcp.cc
+    supervisor/aio_calls.cc supervisor/file_times.cc
     supervisor/blocked_transfer.cc supervisor/call_table.cc supervisor/datagram_calls.cc supervisor/file_calls.cc
     supervisor/futex_calls.cc supervisor/gdb_server.cc supervisor/guest_calls.cc supervisor/instructions.cc
     supervisor/machine.cc supervisor/packets.cc supervisor/poll_calls.cc supervisor/poller.cc

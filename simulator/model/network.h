@@ -18,6 +18,7 @@
 namespace ordeal::simulator {
 
 using Ip = std::uint32_t;
+inline constexpr Ip ipv6_loopback = 0x7fff'fffe;  // stands for ::1, which is the only IPv6 address of a host
 
 struct Address {
   Ip ip = 0;

@@ -179,13 +179,15 @@ bool Tcp::is_listening(Ip host, Address bound) const {
   return listeners_.lower_bound({host, bound.port, 0}) != listeners_.upper_bound({host, bound.port, ~Ip{0}});
 }
 
-void Tcp::listen(Ip host, Address bound, Accept accept) {
-  assert(!is_listening(host, bound));
-  listeners_[{host, bound.port, bound.ip}] = std::move(accept);
+std::uint64_t Tcp::listen(Ip host, Address bound, Accept accept) {
+  listeners_[{host, bound.port, bound.ip}][++listened_] = std::move(accept);
+  return listened_;
 }
 
-void Tcp::stop_listening(Ip host, Address bound) {
-  listeners_.erase({host, bound.port, bound.ip});
+void Tcp::stop_listening(Ip host, Address bound, std::uint64_t listener) {
+  auto& group = listeners_.at({host, bound.port, bound.ip});
+  group.erase(listener);
+  if (group.empty()) listeners_.erase({host, bound.port, bound.ip});
 }
 
 std::uint16_t Tcp::unused_port(Ip host) {
@@ -206,10 +208,11 @@ std::shared_ptr<Connection> Tcp::connect(Address local, Address remote, Ip diale
   return connection;
 }
 
-const Tcp::Accept* Tcp::listener_for(Address local, Ip dialed) const {
+const Tcp::Accept* Tcp::listener_for(Address local, Ip dialed, std::uint16_t remote_port) const {
   auto found = listeners_.find({local.ip, local.port, dialed});
   if (found == listeners_.end()) found = listeners_.find({local.ip, local.port, 0});
-  return found == listeners_.end() ? nullptr : &found->second;
+  if (found == listeners_.end()) return nullptr;
+  return &std::next(found->second.begin(), remote_port % std::ssize(found->second))->second;
 }
 
 void Tcp::deliver(const Segment& segment) {
@@ -220,7 +223,7 @@ void Tcp::deliver(const Segment& segment) {
     connection->receive(segment);
     if (connection->on_change) std::function<void()>{connection->on_change}();
     if (!was_accepting || connection->state() != open) return;
-    const Accept* accept = listener_for(connection->local, connection->dialed);
+    const Accept* accept = listener_for(connection->local, connection->dialed, connection->remote.port);
     accept != nullptr ? (*accept)(connection) : connection->abort();
   } else if (segment.flags == Segment::syn && listener_for(segment.to, segment.dialed) != nullptr) {
     const auto connection = std::make_shared<Connection>(*this, segment.to, segment.from, segment.dialed, accepting);

@@ -84,10 +84,10 @@ class Tcp {
 
   void deliver(const Segment& segment);  // from the network
 
-  // An IP of 0 in `bound` stands for all addresses of the host.
+  // An IP of 0 in `bound` stands for all addresses of the host. Listeners with one address share its connections.
   bool is_listening(Ip host, Address bound) const;
-  void listen(Ip host, Address bound, Accept accept);
-  void stop_listening(Ip host, Address bound);
+  std::uint64_t listen(Ip host, Address bound, Accept accept);
+  void stop_listening(Ip host, Address bound, std::uint64_t listener);
   std::uint16_t unused_port(Ip host);  // 0: none is left
   // nullptr: the pair of addresses is in use.
   std::shared_ptr<Connection> connect(Address local, Address remote, Ip dialed);
@@ -95,14 +95,15 @@ class Tcp {
  private:
   friend class Connection;
 
-  const Accept* listener_for(Address local, Ip dialed) const;
+  const Accept* listener_for(Address local, Ip dialed, std::uint16_t remote_port = 0) const;
 
   Agenda& agenda_;
   Network& network_;
-  std::map<std::tuple<Ip, std::uint16_t, Ip>, Accept> listeners_;  // by host, port and bound IP
+  std::map<std::tuple<Ip, std::uint16_t, Ip>, std::map<std::uint64_t, Accept>>
+      listeners_;  // by host, port and bound IP
   std::map<std::pair<Address, Address>, std::shared_ptr<Connection>> connections_;
   std::map<Ip, unsigned> ports_used_;
-  std::uint64_t opened_ = 0;
+  std::uint64_t opened_ = 0, listened_ = 0;
 };
 
 }  // namespace ordeal::simulator

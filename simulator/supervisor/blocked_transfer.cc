@@ -1,5 +1,6 @@
 // If the kernel had transferred nothing when the call was interrupted, the call is repeated once its descriptor is
 // ready. Otherwise the supervisor transfers the rest, because programs expect a blocking write to be complete.
+// Nothing reports when a file lock is released, so a call that waits for one is repeated at intervals.
 
 #include <poll.h>
 #include <sys/socket.h>
@@ -72,8 +73,16 @@ bool is_transfer(long number) {
   return std::ranges::count(receiving_calls, number) + std::ranges::count(sending_calls, number) > 0;
 }
 
+bool is_file_lock(long number) {
+  return number == SYS_flock || number == SYS_fcntl;
+}
+
 Outcome continue_transfer(Machine& machine, Thread& thread) {
   OpenCall& call = *thread.call;
+  if (is_file_lock(thread.number())) {
+    if (!call.has_waited) call.deadline = machine.now() + std::chrono::milliseconds(5);
+    return has_timed_out(machine, thread) ? Outcome::pass() : Outcome::wait(call.deadline, Outcome::OnSignal::restart);
+  }
   const bool sends = std::ranges::count(sending_calls, thread.number()) > 0;
   const short events = sends ? POLLOUT : POLLIN;
   if (!call.has_waited) {

@@ -25,17 +25,17 @@ constexpr long native_calls[] = {
     // Files
     SYS_access, SYS_faccessat, SYS_faccessat2, SYS_creat, SYS_truncate, SYS_ftruncate, SYS_fadvise64, SYS_readahead,
     SYS_sync_file_range, SYS_getdents, SYS_getdents64, SYS_getcwd, SYS_chdir, SYS_fchdir, SYS_rename, SYS_renameat,
-    SYS_renameat2, SYS_mkdir, SYS_mkdirat, SYS_rmdir, SYS_link, SYS_linkat, SYS_unlink, SYS_unlinkat, SYS_symlink,
-    SYS_symlinkat, SYS_readlink, SYS_readlinkat, SYS_chmod, SYS_fchmod, SYS_fchmodat, SYS_chown, SYS_fchown, SYS_lchown,
-    SYS_fchownat, SYS_umask, SYS_mknod, SYS_mknodat, SYS_utime, SYS_utimes, SYS_utimensat, SYS_statfs, SYS_fstatfs,
-    SYS_getxattr, SYS_lgetxattr, SYS_fgetxattr, SYS_setxattr, SYS_lsetxattr, SYS_fsetxattr, SYS_listxattr,
-    SYS_llistxattr, SYS_flistxattr, SYS_removexattr, SYS_fremovexattr, SYS_name_to_handle_at,
+    SYS_renameat2, SYS_rmdir, SYS_link, SYS_linkat, SYS_unlink, SYS_unlinkat, SYS_symlink, SYS_symlinkat, SYS_readlink,
+    SYS_readlinkat, SYS_chmod, SYS_fchmod, SYS_fchmodat, SYS_chown, SYS_fchown, SYS_lchown, SYS_fchownat, SYS_umask,
+    SYS_mknod, SYS_mknodat, SYS_utime, SYS_utimes, SYS_io_setup, SYS_io_destroy, SYS_io_cancel, SYS_getxattr,
+    SYS_lgetxattr, SYS_fgetxattr, SYS_setxattr, SYS_lsetxattr, SYS_fsetxattr, SYS_listxattr, SYS_llistxattr,
+    SYS_flistxattr, SYS_removexattr, SYS_fremovexattr, SYS_name_to_handle_at,
     // Processes, of which ptrace reports the beginning and the end
-    SYS_clone, SYS_clone3, SYS_fork, SYS_vfork, SYS_exit_group, SYS_arch_prctl, SYS_set_tid_address,
-    SYS_set_robust_list, SYS_get_robust_list, SYS_getpid, SYS_getppid, SYS_gettid, SYS_getpgid, SYS_getpgrp,
-    SYS_setpgid, SYS_getsid, SYS_setsid, SYS_getrlimit, SYS_setrlimit, SYS_prlimit64, SYS_getpriority, SYS_setpriority,
-    SYS_ioprio_get, SYS_ioprio_set, SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_get_priority_min,
-    SYS_sched_get_priority_max, SYS_uname, SYS_clock_getres, SYS_personality,
+    SYS_clone, SYS_clone3, SYS_fork, SYS_vfork, SYS_arch_prctl, SYS_set_tid_address, SYS_set_robust_list,
+    SYS_get_robust_list, SYS_getpid, SYS_getppid, SYS_gettid, SYS_getpgid, SYS_getpgrp, SYS_setpgid, SYS_getsid,
+    SYS_setsid, SYS_getrlimit, SYS_setrlimit, SYS_prlimit64, SYS_getpriority, SYS_setpriority, SYS_ioprio_get,
+    SYS_ioprio_set, SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_get_priority_min, SYS_sched_get_priority_max,
+    SYS_uname, SYS_clock_getres, SYS_personality,
     // Signals
     SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_rt_sigpending, SYS_sigaltstack,
     // Credentials and namespaces
@@ -45,19 +45,26 @@ constexpr long native_calls[] = {
     SYS_move_mount, SYS_pivot_root, SYS_chroot, SYS_sethostname, SYS_seccomp};
 
 // Programs expect that a kernel may lack these, and use older calls instead.
-constexpr long absent_calls[] = {SYS_rseq,         SYS_statx,          SYS_openat2,
-                                 SYS_epoll_pwait2, SYS_io_uring_setup, SYS_pidfd_send_signal,
-                                 SYS_futex_waitv,  SYS_perf_event_open};
+constexpr long absent_calls[] = {SYS_rseq,         SYS_statx,           SYS_openat2,
+                                 SYS_epoll_pwait2, SYS_io_uring_setup,  SYS_pidfd_send_signal,
+                                 SYS_futex_waitv,  SYS_perf_event_open, SYS_io_pgetevents};
+
+Outcome absent_call(Machine& machine, Thread& thread) {
+  // Nearly every program tries these two, and its runtime library does without them.
+  if (thread.number() != SYS_rseq && thread.number() != SYS_statx)
+    machine.note_refusal(thread, call_name(thread.number()));
+  return -ENOSYS;
+}
 
 const std::map<long, CallRule>& all_rules() {
   static const auto rules = [] {
     std::map<long, CallRule> all;
-    for (const auto family : {datagram_calls, file_calls, futex_calls, guest_calls, poll_calls, process_calls,
-                              signal_calls, socket_calls, time_calls}) {
+    for (const auto family : {aio_calls, datagram_calls, file_calls, futex_calls, guest_calls, poll_calls,
+                              process_calls, signal_calls, socket_calls, time_calls}) {
       for (const CallRule& rule : family()) all.emplace(rule.number, rule);
     }
     for (const long number : absent_calls)
-      all.emplace(number, CallRule{number, always_return<-ENOSYS>, CallRule::silent_for_targets});
+      all.emplace(number, CallRule{number, absent_call, CallRule::silent_for_targets});
     return all;
   }();
   return rules;
@@ -92,8 +99,8 @@ const CallRule& rule_for(const Thread& thread) {
   const auto found = all_rules().find(thread.number());
   // The filter for disk faults stops native calls, too.
   if (found == all_rules().end()) return std::ranges::count(native_calls, thread.number()) > 0 ? native : unknown;
-  const auto [argument, bits] = found->second.only_if;
-  return bits == 0 || (thread.argument(argument) & bits) != 0 ? found->second : native;
+  const auto [argument, bits, only_for_harness] = found->second.only_if;
+  return bits == 0 || only_for_harness || (thread.argument(argument) & bits) != 0 ? found->second : native;
 }
 
 std::string call_name(long number) {
@@ -117,13 +124,21 @@ std::vector<sock_filter> harness_filter() {
 std::vector<sock_filter> target_filter() {
   std::vector filter{load_field(offsetof(seccomp_data, nr))};
   for (const auto& [number, rule] : all_rules()) {
-    if (rule.only_if.bits != 0) add_stop(filter, rule);
+    if (rule.only_if.bits != 0 && !rule.only_if.only_for_harness) add_stop(filter, rule);
   }
   for (const long number : native_calls) {
     assert(!all_rules().contains(number));
     filter.insert(filter.end(), {skip_unless(BPF_JEQ, number, 1), allow_call});
   }
   filter.push_back(stop_call);
+  return filter;
+}
+
+std::vector<sock_filter> write_filter() {
+  std::vector filter{load_field(offsetof(seccomp_data, nr))};
+  for (const long number : {SYS_write, SYS_writev, SYS_pwrite64, SYS_pwritev, SYS_pwritev2})
+    add_stop(filter, {number, always_pass});
+  filter.push_back(allow_call);
   return filter;
 }
 

@@ -10,6 +10,7 @@
 #include <sys/syscall.h>
 
 #include <cerrno>
+#include <csignal>
 
 #include "simulator/supervisor/machine.h"
 #include "simulator/supervisor/shared_page.h"
@@ -25,7 +26,8 @@ struct CallRule {
   // Stops the call only if the argument has one of these bits.
   struct Condition {
     std::uint8_t argument = 0;
-    std::uint32_t bits = 0;  // 0: always
+    std::uint32_t bits = 0;         // 0: always
+    bool only_for_harness = false;  // targets are always stopped
   };
 
   long number;
@@ -35,6 +37,7 @@ struct CallRule {
 };
 using CallRules = std::vector<CallRule>;
 
+CallRules aio_calls();
 CallRules datagram_calls();
 CallRules file_calls();
 CallRules futex_calls();
@@ -58,9 +61,11 @@ const CallRule& rule_for(const Thread& thread);
 std::string call_name(long number);
 std::vector<sock_filter> harness_filter();
 std::vector<sock_filter> target_filter();  // added to the inherited filter of the harness
+std::vector<sock_filter> write_filter();   // added once a process opens a file whose writes are synchronous
 
 // blocked_transfer.cc: a native call such as read() that the watchdog has found blocked, and has interrupted.
 bool is_transfer(long number);
+bool is_file_lock(long number);
 Outcome continue_transfer(Machine& machine, Thread& thread);
 
 // datagram_calls.cc. The handlers pass on the calls for other kinds of socket.
@@ -69,8 +74,8 @@ Outcome connect_datagram_socket(Machine& machine, Thread& thread);
 void deliver_datagram(Machine& machine, Segment datagram);
 
 // socket_calls.cc
-std::optional<Address> read_address(const Thread& thread, Word name);  // nullopt: it is not IPv4
-sockaddr_in socket_name(Address address);
+std::optional<Address> read_address(const Thread& thread, Word name);  // nullopt: it is no IP address
+std::string socket_name(Address address, int family = AF_INET);        // a sockaddr_in or sockaddr_in6
 std::optional<Ip> route(const Machine& machine, Ip from, Address to);  // the host; nullopt: unreachable
 
 // file_calls.cc: delays syncs, and lets the harness decide on calls that change files. nullopt: the call may proceed.
@@ -82,6 +87,8 @@ void wake_changed_futexes(Machine& machine, Process& process);
 // signal_calls.cc
 void send_signal(Machine& machine, pid_t process, int signal);  // ignores a process that has ended
 void announce_signal(Process& process, int signal);             // which the kernel has already queued
+// To one thread of the process, or to any if `thread` is 0.
+void send_timer_signal(Machine& machine, Process& process, pid_t thread, const siginfo_t& signal);
 bool has_signal(const Thread& thread, std::optional<Word> blocked = {});
 // For calls such as ppoll(), which replace the signal mask with the one at `mask_address` unless that is 0.
 Outcome wait_with_mask(Thread& thread, Word mask_address);
@@ -92,6 +99,7 @@ Time deadline_at(const Machine& machine, const Thread& thread, clockid_t clock, 
 // Before and after a thread runs: lets it set its timer through the shared page.
 void lend_timer(const Thread& thread, PageClock& page);
 void take_back_timer(const Thread& thread, const PageClock& page);
+Time from_timespec(const timespec& time);
 timespec to_timespec(Time time);
 timeval to_timeval(Time time);
 Time to_time(const timeval& time);

@@ -17,23 +17,29 @@ namespace {
 
 constexpr int marker_protocol = 253;  // reserved for experiments
 
+int socket_option(const os::Descriptor& socket, int name) {
+  int value = -1;
+  socklen_t size = sizeof value;
+  ::getsockopt(socket.get(), SOL_SOCKET, name, &value, &size);
+  return value;
+}
+
 // nullopt: it is no UDP socket. The port is 0 until it is bound.
-std::optional<Address> udp_address(const os::Descriptor& socket) {
-  int protocol = 0;
-  socklen_t size = sizeof protocol;
-  if (::getsockopt(socket.get(), SOL_SOCKET, SO_PROTOCOL, &protocol, &size) != 0 || protocol != IPPROTO_UDP)
-    return std::nullopt;
-  sockaddr_in name{};
-  size = sizeof name;
+std::optional<std::uint16_t> udp_port(const os::Descriptor& socket) {
+  if (socket_option(socket, SO_PROTOCOL) != IPPROTO_UDP) return std::nullopt;
+  sockaddr_in name{};  // IPv6 has the port at the same place
+  socklen_t size = sizeof name;
   ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&name), &size);
-  return Address{ntohl(name.sin_addr.s_addr), ntohs(name.sin_port)};
+  return ntohs(name.sin_port);
 }
 
 // The kernel would choose a random port. Returns the port, or -errno.
 int bind_next_port(Machine& machine, const Thread& thread, const os::Descriptor& socket, Ip ip) {
   for (int attempts = 1000; attempts > 0; --attempts) {
-    const sockaddr_in name = socket_name({ip, machine.tcp.unused_port(thread.process.host->address)});
-    if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0) return ntohs(name.sin_port);
+    const std::uint16_t port = machine.tcp.unused_port(thread.process.host->address);
+    const std::string name = socket_name({ip, port}, socket_option(socket, SO_DOMAIN));
+    if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(name.data()), static_cast<socklen_t>(name.size())) == 0)
+      return port;
     if (errno != EADDRINUSE) break;
   }
   return -errno;
@@ -44,9 +50,9 @@ std::optional<Segment> header_for_other_host(Machine& machine, const Thread& thr
   const std::optional<Address> to = name == 0 ? std::nullopt : read_address(thread, name);
   if (!to) return std::nullopt;
   const os::Descriptor socket = thread.process.duplicate(thread.int_argument(0));
-  const std::optional<Address> bound = udp_address(socket);
+  const std::optional<std::uint16_t> bound = udp_port(socket);
   if (!bound) return std::nullopt;
-  const int port = bound->port != 0 ? bound->port : bind_next_port(machine, thread, socket, INADDR_ANY);
+  const int port = *bound != 0 ? *bound : bind_next_port(machine, thread, socket, INADDR_ANY);
   const Ip own = thread.process.host->address;
   if (IN_MULTICAST(to->ip) || to->ip == INADDR_BROADCAST || to->ip == (own | 0xff))
     machine.unsupported(thread, "called " + call_name(thread.number()) + " for a broadcast or multicast address");
@@ -95,7 +101,7 @@ Outcome sendmsg_call(Machine& machine, Thread& thread) {
 Outcome bind_datagram_socket(Machine& machine, Thread& thread) {
   const os::Descriptor socket = thread.process.duplicate(thread.int_argument(0));
   const std::optional<Address> wanted = read_address(thread, thread.argument(1));
-  if (!wanted || wanted->port != 0 || !udp_address(socket)) return Outcome::pass();
+  if (!wanted || wanted->port != 0 || !udp_port(socket)) return Outcome::pass();
   return std::min(0, bind_next_port(machine, thread, socket, wanted->ip));
 }
 
@@ -120,8 +126,8 @@ void deliver_datagram(Machine& machine, Segment datagram) {
   if (datagram.dialed != host.address) datagram.from.ip = datagram.to.ip = datagram.dialed;  // a shared loopback
   std::vector<std::uint8_t> packet = packet_of(datagram);
   const auto send = [&, name = socket_name(datagram.to)] {
-    return ::sendto(host.raw_socket.get(), packet.data(), packet.size(), 0, reinterpret_cast<const sockaddr*>(&name),
-                    sizeof name) > 0;
+    return ::sendto(host.raw_socket.get(), packet.data(), packet.size(), 0,
+                    reinterpret_cast<const sockaddr*>(name.data()), sizeof(sockaddr_in)) > 0;
   };
   send();
   // A busy kernel may defer the delivery. It is complete when a marker has come back that was sent after it.

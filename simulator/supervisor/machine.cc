@@ -27,6 +27,15 @@ int await_death(pid_t thread) {
   return status;
 }
 
+void report_refusals(const Machine& machine, const Process& process, int wait_status) {
+  if (wait_status == 0 || wait_status == SIGKILL || wait_status == SIGTERM || machine.is_finished) return;
+  std::string recent;
+  for (const auto& [time, what] : process.refusals) {
+    if (machine.now() - time < 1s) recent += (recent.empty() ? "" : ", ") + what;
+  }
+  if (!recent.empty()) machine.options.refused(process.host->number, recent);
+}
+
 }  // namespace
 
 os::Descriptor Process::duplicate(int descriptor) const {
@@ -34,6 +43,11 @@ os::Descriptor Process::duplicate(int descriptor) const {
   if (copy.is_open() || errno == EBADF) return copy;
   throw std::system_error(errno, std::generic_category(),
                           "the simulator cannot copy a descriptor; it needs Linux 5.9 and a sufficient `ulimit -Hn`");
+}
+
+pid_t Thread::id_in_namespace(const std::string& field) const {
+  const std::string status = proc_file("status");
+  return std::stoi(status.substr(status.rfind('\t', status.find('\n', status.find('\n' + field) + 1))));
 }
 
 std::string host_name(std::uint16_t number) {
@@ -69,6 +83,14 @@ void Machine::unsupported(const Thread& thread, const std::string& what) const {
       time.count(), name, host_name(thread.process.host->number), what));
 }
 
+void Machine::note_refusal(const Thread& thread, const std::string& what) const {
+  constexpr std::size_t most_kept = 4;
+  auto& refusals = thread.process.refusals;
+  refusals.remove_if([&](const auto& one) { return one.second == what; });
+  refusals.emplace_back(now(), what);
+  if (refusals.size() > most_kept) refusals.pop_front();
+}
+
 void Machine::add_host(guest::HostHandle handle, Ip address) {
   const ino_t space = status_of(fmt::format("/proc/{}/fd/{}", harness, handle)).st_ino;
   hosts.push_back({static_cast<std::uint16_t>(hosts.size()), address, space, handle, RandomStream(&seed, address)});
@@ -99,9 +121,12 @@ Thread& Machine::add_process(pid_t id, Thread* creator) {
     process.host = parent.host;
     process.random = parent.random.child(++parent.children);
     process.is_harness = parent.is_harness;
+    process.stops_at_writes = parent.stops_at_writes;
     process.disk_channel = parent.disk_channel;
     for (const auto& [number, file] : parent.files)
       process.files[number] = {.timer = file.timer, .socket = file.socket};
+    const ino_t space = status_of(fmt::format("/proc/{}/ns/pid", id)).st_ino;
+    if (space != status_of("/proc/self/ns/pid").st_ino) process.pid_namespace = space;
     process.parent = parent.id;
     process.parent_thread = creator->id;
   }
@@ -118,6 +143,14 @@ Thread& Machine::add_thread(pid_t id, Process& process) {
 Thread* Machine::find_thread(pid_t id) const {
   const auto found = threads.find(id);
   return found == threads.end() ? nullptr : found->second.get();
+}
+
+Thread* Machine::find_thread(pid_t id, const Process& viewer) const {
+  if (viewer.pid_namespace == 0) return find_thread(id);
+  for (const auto& [outer_id, thread] : threads) {
+    if (thread->own_id == id && thread->process.pid_namespace == viewer.pid_namespace) return thread.get();
+  }
+  return nullptr;
 }
 
 void Machine::wake(Thread& thread) {
@@ -154,6 +187,7 @@ void Machine::end_process(Thread& reported, int wait_status) {
   }
   while (::waitpid(-1, nullptr, WNOHANG) > 0) continue;  // zombies that the process has left to the supervisor
   record(*process.host, process.id, TraceEvent::exit, static_cast<std::uint64_t>(wait_status & ~WCOREFLAG));
+  report_refusals(*this, process, wait_status);
   if (debugger) debugger->process_ended(process, wait_status);
   if (process.id == harness) exit_status = wait_status;
   release_vfork_parent(process);

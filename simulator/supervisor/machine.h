@@ -7,6 +7,7 @@
 
 #include "simulator/model/tcp.h"
 #include "simulator/supervisor/channel.h"
+#include "simulator/supervisor/file_times.h"
 #include "simulator/supervisor/gdb_server.h"
 #include "simulator/supervisor/instructions.h"
 #include "simulator/supervisor/simulate.h"
@@ -22,6 +23,7 @@ struct Machine {
   Time now() const { return agenda.now(); }
   void record(const Host& host, int thread, long call, std::uint64_t detail) const;
   [[noreturn]] void unsupported(const Thread& thread, const std::string& what) const;
+  void note_refusal(const Thread& thread, const std::string& what) const;  // of something that a kernel may lack
 
   void add_host(guest::HostHandle handle, Ip address);
   Host& host_of(guest::HostHandle handle);
@@ -31,6 +33,7 @@ struct Machine {
   Thread& add_process(pid_t id, Thread* creator);
   Thread& add_thread(pid_t id, Process& process);
   Thread* find_thread(pid_t id) const;
+  Thread* find_thread(pid_t id, const Process& viewer) const;  // in its PID namespace
   void wake(Thread& thread);  // after a random delay, which decides the order of threads
   void release_vfork_parent(Process& process);
 
@@ -55,12 +58,8 @@ struct Machine {
   std::vector<std::shared_ptr<void>> ended;
   std::unique_ptr<GdbServer> debugger;
 
-  struct FileVersion {
-    off_t size;
-    Time modified;
-  };
+  FileTimes file_times{agenda, poller};
   std::vector<dev_t> private_devices;  // the file systems that the sandbox has created
-  std::map<std::pair<dev_t, ino_t>, FileVersion> file_versions;
   std::map<std::pair<dev_t, ino_t>, ino_t> anonymous_inodes;
 
   std::uint64_t futex_waits = 0;

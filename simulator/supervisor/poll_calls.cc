@@ -10,8 +10,14 @@ namespace {
 
 constexpr Word max_descriptors = 1 << 20;
 
+// A thread that only polls would never let another run. So it waits after a while, as if it had been preempted.
+bool returns_at_once(Thread& thread, int timeout) {
+  constexpr int polls_per_turn = 16;
+  return timeout == 0 && !thread.call->has_waited && ++thread.empty_polls < polls_per_turn;
+}
+
 Time deadline_in_milliseconds(const Machine& machine, int timeout) {
-  return timeout < 0 ? never : machine.now() + std::chrono::milliseconds(timeout);
+  return timeout < 0 ? never : machine.now() + std::chrono::milliseconds(std::max(timeout, 1));
 }
 
 // An event loop waits thousands of times, so the copy of its descriptor is kept.
@@ -46,7 +52,7 @@ Outcome epoll_wait_call(Machine& machine, Thread& thread) {
       ::epoll_wait(call.epoll->descriptor(), events.data(), std::min<int>(events.size(), thread.int_argument(2)), 0);
   if (count < 0) return -errno;
   if (count > 0) thread.write(thread.argument(1), events.data(), static_cast<std::size_t>(count));
-  if (count > 0 || has_timed_out(machine, thread)) return count;
+  if (count > 0 || has_timed_out(machine, thread) || returns_at_once(thread, thread.int_argument(3))) return count;
   return wait_with_mask(thread, thread.number() == SYS_epoll_pwait ? thread.argument(4) : 0);
 }
 
@@ -82,7 +88,8 @@ Outcome poll_call(Machine& machine, Thread& thread) {
                                      : deadline_in_milliseconds(machine, thread.int_argument(2));
   }
   std::vector<pollfd> entries = thread.read_array<pollfd>(thread.argument(0), count);
-  if (!poll_copies(machine, thread, entries, POLLHUP | POLLERR | POLLNVAL))
+  if (!poll_copies(machine, thread, entries, POLLHUP | POLLERR | POLLNVAL) &&
+      (is_ppoll || !returns_at_once(thread, thread.int_argument(2))))
     return wait_with_mask(thread, is_ppoll ? thread.argument(3) : 0);
   thread.write(thread.argument(0), entries.data(), entries.size());
   return std::ranges::count_if(entries, &pollfd::revents);
@@ -135,12 +142,14 @@ Outcome select_call(Machine& machine, Thread& thread) {
 }  // namespace
 
 CallRules poll_calls() {
-  constexpr std::uint32_t nonzero = ~0U;  // without a timeout, these calls do not wait
+  // Without a timeout, these calls do not wait. Go and libuv use epoll_pwait() very often, and yield by reading the
+  // clock.
+  constexpr std::uint32_t nonzero = ~0U;
   return {{SYS_epoll_create, epoll_create_call, CallRule::silent},
           {SYS_epoll_create1, epoll_create_call, CallRule::silent},
-          {SYS_epoll_wait, epoll_wait_call, CallRule::step, {3, nonzero}},
+          {SYS_epoll_wait, epoll_wait_call, CallRule::step, {3, nonzero, /*only_for_harness=*/true}},
           {SYS_epoll_pwait, epoll_wait_call, CallRule::step, {3, nonzero}},
-          {SYS_poll, poll_call, CallRule::step, {2, nonzero}},
+          {SYS_poll, poll_call, CallRule::step, {2, nonzero, /*only_for_harness=*/true}},
           {SYS_ppoll, poll_call},
           {SYS_select, select_call},
           {SYS_pselect6, select_call}};

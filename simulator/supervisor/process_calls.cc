@@ -31,8 +31,7 @@ Outcome wait_child_call(Machine&, Thread& thread) {
   Arguments arguments = thread.arguments();
   const Word usage = std::exchange(arguments[flags + 1], 0);
   arguments[flags] |= WNOHANG;
-  constexpr Word red_zone = 128;
-  if (is_waitid && arguments[2] == 0) arguments[2] = thread.registers.rsp - red_zone - sizeof(siginfo_t);
+  if (is_waitid && arguments[2] == 0) arguments[2] = reinterpret_cast<Word>(&shared_arguments());
   const long result = thread.execute(thread.number(), arguments);
   const bool found_none = result == 0 && (!is_waitid || thread.read<siginfo_t>(arguments[2]).si_pid == 0);
   thread.call->waits_for_child = true;

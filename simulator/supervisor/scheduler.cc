@@ -46,6 +46,7 @@ int Scheduler::run() {
 void Scheduler::take_turn(Thread& thread) {
   if (thread.process.is_stopped || thread.is_in_vfork) return;
   steps_left_ = steps_per_turn;
+  thread.empty_polls = 0;
   if (thread.call && !continue_call(thread, /*is_step=*/false)) return;
   watchdog_.begin_turn(thread);
   page_.clock().reads_left = clock_reads_per_turn * (thread.process.is_harness ? 1000 : 1);
@@ -182,6 +183,7 @@ void Scheduler::on_exec(Thread& thread) {
   thread.blocks_in_kernel = false;
   thread.last_timer = -1;
   process.files.clear();
+  process.timers.clear();
   thread.leave_call();
   thread.load_registers();
   if (thread.registers.cs != code_segment_of_64_bits) machine_.unsupported(thread, "is a 32-bit program");

@@ -158,6 +158,7 @@ struct PageLayout {
   PageClock clock;
   sock_fprog program;
   std::array<sock_filter, 512> filter;
+  std::array<Word, 32> arguments;
   std::size_t links;
   std::array<Network::Counts, 256> counts;
 };
@@ -185,13 +186,10 @@ void require_page(long result, const char* what) {
 
 // System V memory can be attached with one call, whatever file system the program sees.
 SharedPage::SharedPage(std::span<const sock_filter> filter)
-    : segment_(::shmget(IPC_PRIVATE, sizeof(PageLayout), 0777)) {
+    : segment_(::shmget(IPC_PRIVATE, sizeof(PageLayout), 0777)), filter_(filter.begin(), filter.end()) {
   if (segment_ < 0 || ::shmat(segment_, &layout(), SHM_EXEC) != &layout())
     require_page(-errno, "the simulator cannot create executable shared memory");
-  assert(filter.size() <= layout().filter.size());
   std::memcpy(layout().code.data(), page_clock_gettime, code_offset(page_code_end));
-  std::ranges::copy(filter, layout().filter.begin());
-  layout().program = {static_cast<unsigned short>(filter.size()), layout().filter.data()};
 
   const std::map<std::string, const char*> replacements{{"__vdso_clock_gettime", page_clock_gettime},
                                                         {"__vdso_gettimeofday", page_gettimeofday},
@@ -217,11 +215,7 @@ void SharedPage::attach(Tracee& program, bool with_filter) const {
   program.registers.rip += original.size();
   require_page(program.execute(SYS_shmat, {static_cast<Word>(segment_), page_address, SHM_EXEC}),
                "the simulator cannot map its clock into a program");
-  if (with_filter) {
-    const Arguments filter{SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW,
-                           reinterpret_cast<Word>(&layout().program)};
-    require_page(program.execute(SYS_seccomp, filter), "the simulator cannot intercept the calls of a program");
-  }
+  if (with_filter) add_filter(program, filter_);
   program.patch(entry, {original.data(), original.size()});
   program.registers.rip = entry;
   program.set_result(0);
@@ -234,6 +228,19 @@ void SharedPage::redirect_vdso(const Tracee& process) const {
   for (const auto& [offset, code] : vdso_patches_) {
     if (!process.patch(vdso + offset, code)) require_page(-errno, "the simulator cannot patch the vDSO of a program");
   }
+}
+
+std::array<Word, 32>& shared_arguments() {
+  return layout().arguments;
+}
+
+void add_filter(Tracee& thread, std::span<const sock_filter> filter) {
+  assert(filter.size() <= layout().filter.size());
+  std::ranges::copy(filter, layout().filter.begin());
+  layout().program = {static_cast<unsigned short>(filter.size()), layout().filter.data()};
+  const Arguments arguments{SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW | SECCOMP_FILTER_FLAG_TSYNC,
+                            reinterpret_cast<Word>(&layout().program)};
+  require_page(thread.execute(SYS_seccomp, arguments), "the simulator cannot intercept the calls of a program");
 }
 
 Network::Counts& new_shared_counts() {

@@ -42,8 +42,13 @@ class SharedPage {
 
  private:
   int segment_;
+  std::vector<sock_filter> filter_;
   std::vector<std::pair<Word, std::string>> vdso_patches_;  // by offset
 };
+
+// Memory for the arguments of Tracee::execute(), since nothing says how much of a thread's stack is free.
+std::array<Word, 32>& shared_arguments();
+void add_filter(Tracee& thread, std::span<const sock_filter> filter);  // to its whole process; throws std::system_error
 
 Network::Counts& new_shared_counts();  // in the page, which has room for the links between 16 hosts
 

@@ -36,9 +36,11 @@ struct Options {
   };
   std::optional<Debug> debug{};
 
-  // Both are called in the calling process, and must not read a clock.
+  // These are called in the calling process, and must not read a clock.
   std::function<void(const TraceEvent&)> trace = [](const TraceEvent&) {};
   std::function<void(bool was_disturbed)> finish = [](bool) {};  // at guest::Finish
+  // A process of the host has failed soon after the simulator denied it these calls or files.
+  std::function<void(std::uint16_t host, const std::string& what)> refused = [](std::uint16_t, const std::string&) {};
 };
 
 // Empty: this build can simulate on this machine. Otherwise the reason, with a hint. Any thread.

@@ -1,10 +1,12 @@
 #include "simulator/supervisor/socket.h"
 
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/un.h>
 
+#include <filesystem>
 #include <system_error>
 
 #include "simulator/supervisor/machine.h"
@@ -42,10 +44,14 @@ Socket::~Socket() {
   for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO}) machine_.sockets.timeouts_.erase({inode_, option});
 }
 
-void Socket::listen() {
+bool Socket::has_option(int level, int name) const {
+  return options.contains({level, name}) && options.at({level, name}).find_first_not_of('\0') != std::string::npos;
+}
+
+void Socket::listen(const os::Descriptor& their_end) {
   if (!end_) return;
-  is_listening_ = true;
-  machine_.tcp.listen(host.address, local, [this](std::shared_ptr<Connection> connection) {
+  make_unwritable(their_end);
+  listener_ = machine_.tcp.listen(host.address, local, [this](std::shared_ptr<Connection> connection) {
     backlog_.push_back(std::move(connection));
     if (backlog_.size() == 1) send_now(end_->descriptor(), "c");
   });
@@ -59,11 +65,15 @@ void Socket::pop_accepted(const os::Descriptor& their_end) {
 }
 
 // A Unix socket is writable until a quarter of its send buffer is in use.
-void Socket::connect(std::shared_ptr<Connection> connection, const os::Descriptor& their_end, bool is_blocking) {
+void Socket::make_unwritable(const os::Descriptor& their_end) {
   unsigned capacity = 0;
   socklen_t size = sizeof capacity;
   ::getsockopt(their_end.get(), SOL_SOCKET, SO_SNDBUF, &capacity, &size);
   stuffing_ = static_cast<std::size_t>(std::max(0L, send_now(their_end.get(), std::string(capacity / 4, '\0'))));
+}
+
+void Socket::connect(std::shared_ptr<Connection> connection, const os::Descriptor& their_end, bool is_blocking) {
+  make_unwritable(their_end);
   is_blocking_ = is_blocking;
   attach(std::move(connection));
 }
@@ -80,7 +90,7 @@ void Socket::detach() {
 
 // A Unix socket that is shut down for writing could no longer be reset, so only the model learns of that.
 bool Socket::shut_down(int how) {
-  if (is_listening_ && how != SHUT_WR) close(/*as_reset=*/false);
+  if (is_listening() && how != SHUT_WR) close(/*as_reset=*/false);
   discards_input_ |= how == SHUT_RD;
   if (how != SHUT_RD) {
     has_output_ = ends_after_output_ = true;
@@ -91,6 +101,7 @@ bool Socket::shut_down(int how) {
 }
 
 void Socket::inherit_options(const Socket& listener) {
+  family = listener.family;
   options = listener.options;
   resets_on_close = listener.resets_on_close;
   auto& timeouts = machine_.sockets.timeouts_;
@@ -159,16 +170,25 @@ void Socket::take_from_program() {
   }
 }
 
-void Socket::close(bool as_reset) {
-  // If the program has moved the descriptor, it sees the end of the stream instead.
+os::Descriptor Socket::find_their_end() const {
+  pollfd state{end_->descriptor(), 0, 0};
+  if (::poll(&state, 1, 0) > 0) return os::Descriptor();  // it is closed
   for (const auto& [id, process] : machine_.processes) {
-    if (!as_reset || process->host != &host) continue;
-    const os::Descriptor their_end = process->duplicate(descriptor_);
-    if (inode_of_socket(their_end) == inode_) send_now(their_end.get(), "r");
+    if (process->host != &host) continue;
+    if (os::Descriptor file = process->duplicate(descriptor_); inode_of_socket(file) == inode_) return file;
+    for (const auto& link : std::filesystem::directory_iterator("/proc/" + std::to_string(id) + "/fd")) {
+      os::Descriptor file = process->duplicate(std::stoi(link.path().filename()));
+      if (inode_of_socket(file) == inode_) return file;
+    }
   }
+  return os::Descriptor();
+}
+
+void Socket::close(bool as_reset) {
+  if (as_reset && end_) send_now(find_their_end().get(), "r");
   end_.reset();
   if (connection_) connection_->abort();
-  if (std::exchange(is_listening_, false)) machine_.tcp.stop_listening(host.address, local);
+  if (is_listening()) machine_.tcp.stop_listening(host.address, local, std::exchange(listener_, 0));
   for (const auto& waiting : std::exchange(backlog_, {})) waiting->abort();
   machine_.sockets.open_.erase(inode_);
 }
@@ -197,6 +217,24 @@ std::pair<int, std::shared_ptr<Socket>> Sockets::create(Machine& machine, Thread
 std::shared_ptr<Socket> Sockets::find(const os::Descriptor& their_end) const {
   const auto found = all_.find(inode_of_socket(their_end));
   return found == all_.end() ? nullptr : found->second.lock();
+}
+
+// Unlike the kernel, it ignores connections, which keep their port for a minute after they are closed.
+bool Sockets::is_in_use(const Socket& socket, Address address) const {
+  const auto covers = [](int family, Ip bound, Ip ip) {
+    return bound == ip || (bound == 0 && (family == AF_INET6 || ip != ipv6_loopback));
+  };
+  return address.port != 0 && std::ranges::any_of(open_, [&](const auto& entry) {
+           const Socket& other = *entry.second;
+           if (&other == &socket || &other.host != &socket.host || other.local.port != address.port ||
+               other.connection_)
+             return false;
+           const auto both_have = [&](int name) {
+             return socket.has_option(SOL_SOCKET, name) && other.has_option(SOL_SOCKET, name);
+           };
+           if (both_have(SO_REUSEPORT) || (both_have(SO_REUSEADDR) && !other.is_listening())) return false;
+           return covers(socket.family, address.ip, other.local.ip) || covers(other.family, other.local.ip, address.ip);
+         });
 }
 
 void Sockets::set_timeout(const os::Descriptor& socket, int option, Time timeout) {

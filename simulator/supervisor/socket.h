@@ -6,10 +6,12 @@
 //   n1 <-> Unix socket <-> Socket <-> Connection ... Network ... Connection <-> Socket <-> Unix socket <-> n2
 //
 // The supervisor gives the Unix socket the readiness that a TCP socket would have. A listening socket is readable
-// because it holds a byte while a connection waits. A connecting socket is not writable because its send buffer
-// is stuffed. And a socket is reset because the supervisor closes its end with a byte unread.
+// because it holds a byte while a connection waits. A listening or connecting socket is not writable because its send
+// buffer is stuffed. And a socket is reset because the supervisor closes its end with a byte unread.
 
 #pragma once
+
+#include <sys/socket.h>
 
 #include "simulator/model/tcp.h"
 #include "simulator/supervisor/tasks.h"
@@ -22,16 +24,18 @@ class Socket : public std::enable_shared_from_this<Socket> {
   ~Socket();
 
   Host& host;
+  int family = AF_INET;
   Address local{}, peer{};                               // as the program sees them
   std::map<std::pair<int, int>, std::string> options{};  // by level and name
   bool resets_on_close = false;
   bool has_reported_connect = false;
 
-  bool is_listening() const { return is_listening_; }
+  bool is_listening() const { return listener_ != 0; }
+  bool has_option(int level, int name) const;  // with a value other than 0
   const Connection* connection() const { return connection_.get(); }
 
   // `their_end` is a copy of the program's descriptor.
-  void listen();
+  void listen(const os::Descriptor& their_end);
   std::shared_ptr<Connection> next_accepted() const { return backlog_.empty() ? nullptr : backlog_.front(); }
   void pop_accepted(const os::Descriptor& their_end);
   void connect(std::shared_ptr<Connection> connection, const os::Descriptor& their_end, bool is_blocking);
@@ -42,6 +46,10 @@ class Socket : public std::enable_shared_from_this<Socket> {
   void serve_random_bytes(RandomStream random);
 
  private:
+  friend class Sockets;
+
+  void make_unwritable(const os::Descriptor& their_end);
+  os::Descriptor find_their_end() const;
   void on_event(std::uint32_t events);
   void pump();
   void deliver_to_program();
@@ -57,7 +65,8 @@ class Socket : public std::enable_shared_from_this<Socket> {
   std::deque<std::shared_ptr<Connection>> backlog_;
   std::optional<RandomStream> random_;
   std::size_t stuffing_ = 0;  // bytes to discard
-  bool is_listening_ = false, is_blocking_ = false;
+  std::uint64_t listener_ = 0;
+  bool is_blocking_ = false;
   bool has_output_ = false, has_shut_down_ = false, has_sent_end_ = false;
   bool ends_after_output_ = false, discards_input_ = false;
 };
@@ -69,6 +78,8 @@ class Sockets {
   // Gives the thread a new descriptor. Otherwise the result is -errno and nullptr.
   std::pair<int, std::shared_ptr<Socket>> create(Machine& machine, Thread& thread, Word flags);
   std::shared_ptr<Socket> find(const os::Descriptor& their_end) const;  // nullptr: it is another kind of file
+  bool serves_random_bytes(ino_t inode) const { return open_.contains(inode) && open_.at(inode)->random_; }
+  bool is_in_use(const Socket& socket, Address address) const;  // by another socket, so that it cannot be bound
 
   // SO_RCVTIMEO and SO_SNDTIMEO of any socket, which the kernel would measure in real time.
   void set_timeout(const os::Descriptor& socket, int option, Time timeout);

@@ -1,4 +1,5 @@
-// The calls that set up TCP sockets (socket.h). Hosts have no IPv6. Unix and netlink sockets are left to the kernel.
+// The calls that set up TCP sockets (socket.h). Unix and netlink sockets are left to the kernel. As in real time,
+// IPv6 sockets reach only ::1 and mapped IPv4 addresses.
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -23,10 +24,9 @@ struct SocketCall {
 
   void report_address(Address address) const {
     if (thread.argument(1) == 0) return;
-    const sockaddr_in name = socket_name(address);
-    thread.write(thread.argument(1), reinterpret_cast<const char*>(&name),
-                 std::min<std::size_t>(sizeof name, thread.read<socklen_t>(thread.argument(2))));
-    thread.write<socklen_t>(thread.argument(2), sizeof name);
+    const std::string name = socket_name(address, socket->family);
+    thread.write_bytes(thread.argument(1), name.substr(0, thread.read<socklen_t>(thread.argument(2))));
+    thread.write(thread.argument(2), static_cast<socklen_t>(name.size()));
   }
 
   Outcome wait_for(std::uint32_t events, int error_at_timeout) {
@@ -51,26 +51,32 @@ bool is_loopback(Ip ip) {
   return ip >> 24 == IN_LOOPBACKNET;
 }
 
+Ip source_address(Ip dialed, Ip host) {
+  return dialed == ipv6_loopback ? dialed : is_loopback(dialed) ? INADDR_LOOPBACK : host;
+}
+
 Outcome socket_call(Machine& machine, Thread& thread) {
   const int domain = thread.int_argument(0), protocol = thread.int_argument(2);
-  if (domain == AF_INET6) return -EAFNOSUPPORT;
-  if (domain != AF_INET || (static_cast<unsigned>(thread.argument(1)) & ~socket_flags) != SOCK_STREAM)
+  if ((domain != AF_INET && domain != AF_INET6) ||
+      (static_cast<unsigned>(thread.argument(1)) & ~socket_flags) != SOCK_STREAM)
     return Outcome::pass();
   if (protocol != 0 && protocol != IPPROTO_TCP) return -EPROTONOSUPPORT;
-  return machine.sockets.create(machine, thread, thread.argument(1) & socket_flags).first;
+  const auto [descriptor, socket] = machine.sockets.create(machine, thread, thread.argument(1) & socket_flags);
+  if (socket) socket->family = domain;
+  return descriptor;
 }
 
 Outcome bind_call(Machine& machine, Thread& thread) {
   machine.poller.dispatch();  // the thread may just have closed a socket on the same port
   const SocketCall call{machine, thread};
-  const std::optional<Address> address = call.address();
+  std::optional<Address> address = call.address();
   if (!call.socket) return bind_datagram_socket(machine, thread);
   const Ip host = call.socket->host.address;
   if (!address) return -EAFNOSUPPORT;
   if (call.socket->local.port != 0) return -EINVAL;
   if (address->ip != INADDR_ANY && address->ip != host && !is_loopback(address->ip)) return -EADDRNOTAVAIL;
-  if (machine.tcp.is_listening(host, *address) && !call.socket->options.contains({SOL_SOCKET, SO_REUSEPORT}))
-    return -EADDRINUSE;
+  if (address->ip == INADDR_ANY && call.socket->has_option(IPPROTO_IPV6, IPV6_V6ONLY)) address->ip = ipv6_loopback;
+  if (machine.sockets.is_in_use(*call.socket, *address)) return -EADDRINUSE;
   call.socket->local = {address->ip, address->port != 0 ? address->port : machine.tcp.unused_port(host)};
   return 0;
 }
@@ -79,11 +85,9 @@ Outcome listen_call(SocketCall& call, Socket& socket) {
   if (socket.is_listening()) return 0;
   if (socket.connection() != nullptr) return -EINVAL;
   if (socket.local.port == 0) socket.local.port = call.machine.tcp.unused_port(socket.host.address);
-  if (call.machine.tcp.is_listening(socket.host.address, socket.local)) {
-    if (!socket.options.contains({SOL_SOCKET, SO_REUSEPORT})) return -EADDRINUSE;
-    call.machine.unsupported(call.thread, "called listen for a port that it shares through SO_REUSEPORT");
-  }
-  socket.listen();
+  call.machine.poller.dispatch();  // as for bind()
+  if (call.machine.sockets.is_in_use(socket, socket.local)) return -EADDRINUSE;
+  socket.listen(call.file);
   return 0;
 }
 
@@ -96,7 +100,7 @@ Outcome accept_call(SocketCall& call, Socket& listener) {
   if (!socket) return descriptor;
   listener.pop_accepted(call.file);
   socket->local = {connection->dialed, connection->local.port};
-  socket->peer = {is_loopback(connection->dialed) ? INADDR_LOOPBACK : connection->remote.ip, connection->remote.port};
+  socket->peer = {source_address(connection->dialed, connection->remote.ip), connection->remote.port};
   socket->inherit_options(listener);
   socket->has_reported_connect = true;
   socket->attach(connection);
@@ -115,7 +119,7 @@ int start_connecting(SocketCall& call, Socket& socket) {
   const std::uint16_t port = socket.local.port != 0 ? socket.local.port : machine.tcp.unused_port(own);
   const auto connection = port == 0 ? nullptr : machine.tcp.connect({own, port}, {*target, given->port}, dialed);
   if (!connection) return EADDRNOTAVAIL;
-  socket.local = {is_loopback(dialed) ? INADDR_LOOPBACK : own, port};
+  socket.local = {source_address(dialed, own), port};
   socket.peer = {dialed, given->port};
   socket.connect(connection, call.file, call.is_blocking());
   return 0;
@@ -159,6 +163,7 @@ Outcome setsockopt_call(Machine& machine, Thread& thread) {
   const bool is_timeout = level == SOL_SOCKET && (name == SO_RCVTIMEO || name == SO_SNDTIMEO);
   if (is_timeout) machine.sockets.set_timeout(call.file, name, to_time(thread.read<timeval>(thread.argument(3))));
   if (!call.socket) return is_timeout ? 0 : Outcome::pass();
+  if (level == IPPROTO_IPV6 && call.socket->family != AF_INET6) return -ENOPROTOOPT;
   if (level == SOL_SOCKET && name == SO_LINGER) {
     const auto [is_on, seconds] = thread.read<linger>(thread.argument(3));
     call.socket->resets_on_close = is_on != 0 && seconds == 0;
@@ -172,7 +177,7 @@ Outcome setsockopt_call(Machine& machine, Thread& thread) {
 // nullopt: the Unix socket has the right value.
 std::optional<int> default_option(const Socket& socket, int level, int name) {
   if (level != SOL_SOCKET) return level == IPPROTO_TCP && name == TCP_MAXSEG ? 1448 : 0;
-  if (name == SO_DOMAIN) return AF_INET;
+  if (name == SO_DOMAIN) return socket.family;
   if (name == SO_PROTOCOL) return IPPROTO_TCP;
   if (name == SO_ACCEPTCONN) return socket.is_listening();
   if (name == SO_ERROR && socket.connection() != nullptr && socket.connection()->error() == ECONNREFUSED)
@@ -205,13 +210,29 @@ Outcome getsockopt_call(SocketCall& call, Socket& socket) {
 }  // namespace
 
 std::optional<Address> read_address(const Thread& thread, Word name) {
-  if (thread.read<sa_family_t>(name) != AF_INET) return std::nullopt;
+  const auto family = thread.read<sa_family_t>(name);
+  if (family == AF_INET6) {
+    constexpr Ip unreachable = 0xf000'0001;
+    const auto given = thread.read<sockaddr_in6>(name);
+    const in6_addr& ip = given.sin6_addr;
+    if (IN6_IS_ADDR_V4MAPPED(&ip) || IN6_IS_ADDR_UNSPECIFIED(&ip))
+      return Address{ntohl(ip.s6_addr32[3]), ntohs(given.sin6_port)};
+    return Address{IN6_IS_ADDR_LOOPBACK(&ip) ? ipv6_loopback : unreachable, ntohs(given.sin6_port)};
+  }
+  if (family != AF_INET) return std::nullopt;
   const auto given = thread.read<sockaddr_in>(name);
   return Address{ntohl(given.sin_addr.s_addr), ntohs(given.sin_port)};
 }
 
-sockaddr_in socket_name(Address address) {
-  return {AF_INET, htons(address.port), {htonl(address.ip)}, {}};
+std::string socket_name(Address address, int family) {
+  const auto bytes = [](const auto& name) { return std::string(reinterpret_cast<const char*>(&name), sizeof name); };
+  if (family == AF_INET) return bytes(sockaddr_in{AF_INET, htons(address.port), {htonl(address.ip)}, {}});
+  in6_addr ip = address.ip == ipv6_loopback ? in6addr_loopback : in6addr_any;
+  if (address.ip != INADDR_ANY && address.ip != ipv6_loopback) {
+    ip.s6_addr16[5] = 0xffff;
+    ip.s6_addr32[3] = htonl(address.ip);
+  }
+  return bytes(sockaddr_in6{AF_INET6, htons(address.port), 0, ip, 0});
 }
 
 std::optional<Ip> route(const Machine& machine, Ip from, Address to) {

@@ -73,18 +73,23 @@ std::optional<std::string> machine_file(const std::string& path, Process& reader
 
 }  // namespace
 
-SystemFile system_file(const std::string& path, Process& reader, Time now) {
+SystemFile system_file(const std::string& path, Process& reader, Time now, const std::string& data_directory) {
   constexpr std::string_view proc = "/proc/";
   if (path == "/dev/urandom" || path == "/dev/random") return {SystemFile::random};
+  if (path == "/proc/mounts" || path == "/proc/self/mounts" || path == "/etc/mtab") {
+    return {SystemFile::replaced,
+            "/dev/root / ext4 rw 0 0\ntmpfs /run tmpfs rw 0 0\ntmpfs " + data_directory + " tmpfs rw 0 0\n"};
+  }
   if (!path.starts_with(proc) && !path.starts_with("/sys/")) return {SystemFile::real};
   if (const auto content = machine_file(path, reader, now)) return {SystemFile::replaced, *content};
   if (!path.starts_with(proc)) return {SystemFile::hidden};
   const std::size_t end = std::min(path.find('/', proc.size()), path.size());
-  std::string top = path.substr(proc.size(), end - proc.size());
+  const std::string top = path.substr(proc.size(), end - proc.size());
   if (top.empty() || top == "sys" || top == "version" || top == "filesystems") return {SystemFile::real};
-  if (top == "self" || top == "thread-self") top = std::to_string(reader.id);
+  const std::string own = fmt::format("/proc/{}/", reader.id), name = path.substr(std::min(end + 1, path.size()));
+  if (top == "self" || top == "thread-self") return process_file(own, name);
   if (top.find_first_not_of("0123456789") != top.npos) return {SystemFile::hidden};
-  return process_file("/proc/" + top + "/", path.substr(std::min(end + 1, path.size())));
+  return process_file(own + "root/proc/" + top + "/", name);  // the reader may have its own PID namespace
 }
 
 }  // namespace ordeal::simulator

@@ -17,6 +17,6 @@ struct SystemFile {
   std::string content{};  // of a replaced file
 };
 
-SystemFile system_file(const std::string& path, Process& reader, Time now);
+SystemFile system_file(const std::string& path, Process& reader, Time now, const std::string& data_directory);
 
 }  // namespace ordeal::simulator

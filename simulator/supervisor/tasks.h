@@ -16,6 +16,7 @@ namespace ordeal::simulator {
 
 class Socket;
 struct IntervalTimer;
+struct SignalPipe;
 struct Thread;
 
 // A network namespace.
@@ -46,6 +47,7 @@ struct FileState {
   std::shared_ptr<Poller::Watch> epoll{};
   std::shared_ptr<IntervalTimer> timer{};
   std::shared_ptr<Socket> socket{};
+  std::shared_ptr<SignalPipe> signals{};
 };
 
 struct Process {
@@ -60,11 +62,15 @@ struct Process {
 
   std::vector<Thread*> threads{};  // the first is the leader
   std::uint64_t children = 0;      // threads and processes that it has created
+  ino_t pid_namespace = 0;         // 0: that of the supervisor
   pid_t parent = 0, parent_thread = 0;
   int parent_death_signal = 0;
   bool holds_parent = false;  // from vfork until exec
   bool is_stopped = false, was_signaled = false;
   std::shared_ptr<IntervalTimer> alarm{};
+  std::map<int, std::shared_ptr<IntervalTimer>> timers{};  // of timer_create()
+  bool stops_at_writes = false;
+  std::list<std::pair<Time, std::string>> refusals{};  // the latest things that the simulator has denied it
 
   os::Descriptor duplicate(int descriptor) const;  // not open: the process has no such descriptor
 };
@@ -119,7 +125,7 @@ struct OpenCall {
   };
   std::optional<Futex> futex{};  // reset by the thread that wakes it
 
-  bool was_relayed = false;
+  bool syncs = false, was_relayed = false;
   std::optional<guest::AnswerDiskCall> disk_answer{};
 };
 
@@ -130,12 +136,17 @@ struct Thread : Tracee {
         random(owner.random.child(++owner.children)),
         turn(agenda, [this, &run] { run(*this); }) {}
 
+  // A field of /proc/ID/status such as NSpid, as the thread's own PID namespace sees it.
+  pid_t id_in_namespace(const std::string& field) const;
+
   Process& process;
+  const pid_t own_id = process.pid_namespace == 0 ? id : id_in_namespace("NSpid");
   RandomStream random;
   Timer turn;
   std::optional<OpenCall> call;  // nullopt: it is ready to run
   bool is_in_vfork = false, is_exiting = false, has_ended = false;
   int last_timer = -1;  // its descriptor
+  int empty_polls = 0;  // in this turn
   bool may_have_signal = false;
   bool blocks_in_kernel = false;        // it has done so before (watchdog.h)
   std::optional<long> call_to_restart;  // after the signal that comes next

@@ -3,9 +3,10 @@
 
 #include <poll.h>
 #include <sys/time.h>
-#include <sys/timerfd.h>
+#include <sys/timex.h>
 
 #include <csignal>
+#include <cstring>
 
 #include "simulator/supervisor/calls.h"
 
@@ -40,20 +41,18 @@ using namespace std::chrono_literals;
 // By how much a sleep is longer than requested. Runtimes poll with sleeps of a few microseconds, and each is a stop.
 constexpr Latency oversleep{50us, 2ms, 2ms, 1};
 
-Time from_timespec(const timespec& time) {
-  constexpr long farthest = 5'000'000'000;  // so that sums do not overflow
-  return std::chrono::seconds(std::clamp(time.tv_sec, 0L, farthest)) + Time(std::clamp(time.tv_nsec, 0L, farthest));
-}
-
 Time clock_offset(const Machine& machine, const Thread& thread, clockid_t clock) {
   const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
   return is_wall ? thread.process.host->wall_offset(machine.now())
                  : thread.process.host->monotonic_offset(machine.now());
 }
 
+bool counts_cpu(clockid_t clock) {
+  return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
+}
+
 Time read_clock(const Machine& machine, const Thread& thread, clockid_t clock) {
-  const bool counts_cpu = clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
-  return counts_cpu ? (machine.now() - boot_time) / 100 : machine.now() + clock_offset(machine, thread, clock);
+  return counts_cpu(clock) ? (machine.now() - boot_time) / 100 : machine.now() + clock_offset(machine, thread, clock);
 }
 
 Outcome clock_gettime_call(Machine& machine, Thread& thread) {
@@ -71,6 +70,19 @@ Outcome time_call(Machine& machine, Thread& thread) {
   const time_t seconds = read_clock(machine, thread, CLOCK_REALTIME) / 1s;
   thread.write(thread.argument(0), seconds);
   return seconds;
+}
+
+// The clock is synchronized, and cannot be adjusted.
+Outcome adjtime_call(Machine& machine, Thread& thread) {
+  const Word address = thread.argument(thread.number() == SYS_adjtimex ? 0 : 1);
+  if (const unsigned modes = thread.read<timex>(address).modes; modes != 0 && modes != ADJ_OFFSET_SS_READ)
+    return -EPERM;
+  timex state;
+  std::memset(&state, 0, sizeof state);  // including its padding
+  state.time = to_timeval(read_clock(machine, thread, CLOCK_REALTIME));
+  state.tick = 10'000;
+  thread.write(address, state);
+  return TIME_OK;
 }
 
 Outcome sleep_call(Machine& machine, Thread& thread) {
@@ -99,26 +111,64 @@ Outcome timerfd_create_call(Machine& machine, Thread& thread) {
   return descriptor;
 }
 
+// The calls for both kinds of timer have the same arguments. Timers that count CPU time never expire.
+Outcome exchange_time(const Machine& machine, const Thread& thread, IntervalTimer& timer, bool sets) {
+  const itimerspec before{to_timespec(timer.interval), to_timespec(timer.left(machine.now()))};
+  if (sets && !counts_cpu(timer.clock)) {
+    const auto wanted = thread.read<itimerspec>(thread.argument(2));
+    const Time value = from_timespec(wanted.it_value);
+    const Time base =
+        (thread.argument(1) & TIMER_ABSTIME) != 0 ? -clock_offset(machine, thread, timer.clock) : machine.now();
+    timer.set(value == 0ns ? never : std::max(base + value, machine.now()), from_timespec(wanted.it_interval));
+  }
+  thread.write(thread.argument(sets ? 3 : 1), before);
+  return 0;
+}
+
 Outcome timerfd_time_call(Machine& machine, Thread& thread) {
   IntervalTimer* const timer = thread.process.files[thread.int_argument(0)].timer.get();
   if (timer == nullptr && !thread.process.duplicate(thread.int_argument(0)).is_open()) return -EBADF;
   if (timer == nullptr)
     machine.unsupported(thread, "called " + call_name(thread.number()) + " on a duplicated descriptor");
-  const itimerspec before{to_timespec(timer->interval), to_timespec(timer->left(machine.now()))};
   const bool sets = thread.number() == SYS_timerfd_settime;
   if (sets) {
     if (std::exchange(thread.last_timer, thread.int_argument(0)) < 0) redirect_timer_call(thread);
-    const auto wanted = thread.read<itimerspec>(thread.argument(2));
-    const Time value = from_timespec(wanted.it_value);
-    const Time base =
-        (thread.argument(1) & TFD_TIMER_ABSTIME) != 0 ? -clock_offset(machine, thread, timer->clock) : machine.now();
-    timer->set(value == 0ns ? never : std::max(base + value, machine.now()), from_timespec(wanted.it_interval));
     pollfd counter{timer->counter.get(), POLLIN, 0};
     if (eventfd_t unread = 0; std::exchange(timer->has_expired, false) && ::poll(&counter, 1, 0) > 0)
       ::eventfd_read(counter.fd, &unread);
   }
-  thread.write(thread.argument(sets ? 3 : 1), before);
+  return exchange_time(machine, thread, *timer, sets);
+}
+
+Outcome timer_create_call(Machine& machine, Thread& thread) {
+  Process& process = thread.process;
+  const int id = process.timers.empty() ? 0 : process.timers.rbegin()->first + 1;
+  const sigevent event =
+      thread.argument(1) == 0 ? sigevent{{id}, SIGALRM, SIGEV_SIGNAL, {}} : thread.read<sigevent>(thread.argument(1));
+  const bool signals = event.sigev_notify != SIGEV_NONE;
+  if (signals && (event.sigev_signo <= 0 || event.sigev_signo >= NSIG)) return -EINVAL;
+  thread.write(thread.argument(2), id);
+  siginfo_t signal{};
+  signal.si_signo = event.sigev_signo;
+  signal.si_code = SI_TIMER;
+  signal.si_timerid = id;
+  signal.si_value = event.sigev_value;
+  const pid_t receiver = event.sigev_notify == SIGEV_THREAD_ID ? event._sigev_un._tid : 0;
+  IntervalTimer& timer = *(process.timers[id] = std::make_shared<IntervalTimer>(machine.agenda));
+  timer.clock = thread.int_argument(0);
+  timer.notify = [=, &machine, &process] {
+    if (signals) send_timer_signal(machine, process, receiver, signal);
+  };
   return 0;
+}
+
+Outcome timer_call(Machine& machine, Thread& thread) {
+  const auto timer = thread.process.timers.find(thread.int_argument(0));
+  if (timer == thread.process.timers.end()) return -EINVAL;
+  if (thread.number() == SYS_timer_settime || thread.number() == SYS_timer_gettime)
+    return exchange_time(machine, thread, *timer->second, thread.number() == SYS_timer_settime);
+  if (thread.number() == SYS_timer_delete) thread.process.timers.erase(timer);
+  return 0;  // no expiration counts as an overrun
 }
 
 IntervalTimer& alarm_of(Machine& machine, Process& process) {
@@ -178,6 +228,11 @@ void take_back_timer(const Thread& thread, const PageClock& page) {
   timer.has_expired = page.timer.has_expired != 0;
 }
 
+Time from_timespec(const timespec& time) {
+  constexpr long farthest = 5'000'000'000;  // so that sums do not overflow
+  return std::chrono::seconds(std::clamp(time.tv_sec, 0L, farthest)) + Time(std::clamp(time.tv_nsec, 0L, farthest));
+}
+
 timespec to_timespec(Time time) {
   return {time / 1s, (time % 1s).count()};
 }
@@ -199,6 +254,13 @@ CallRules time_calls() {
           {SYS_timerfd_create, timerfd_create_call},
           {SYS_timerfd_settime, timerfd_time_call},
           {SYS_timerfd_gettime, timerfd_time_call},
+          {SYS_adjtimex, adjtime_call},
+          {SYS_clock_adjtime, adjtime_call},
+          {SYS_timer_create, timer_create_call},
+          {SYS_timer_settime, timer_call},
+          {SYS_timer_gettime, timer_call},
+          {SYS_timer_getoverrun, timer_call},
+          {SYS_timer_delete, timer_call},
           {SYS_alarm, alarm_call},
           {SYS_setitimer, itimer_call},
           {SYS_getitimer, itimer_call}};

@@ -97,6 +97,7 @@ bool Watchdog::is_blocked(const Thread& running) {
     return false;
   // Somebody outside of the simulation serves the output of the harness, and files on a network.
   const bool is_harness = running.process.is_harness;
+  if (is_file_lock(call) && !is_harness) return true;
   if (is_transfer(call) && !(is_harness && descriptor <= STDERR_FILENO)) {
     struct stat file {};
     ::fstat(running.process.duplicate(static_cast<int>(descriptor)).get(), &file);

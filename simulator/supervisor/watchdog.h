@@ -20,10 +20,10 @@ class Watchdog {
   struct Report {
     pid_t thread = 0;  // 0: real time has passed, and nothing has happened
     int status = 0;
-    bool was_blocked = false;  // in a transfer, from which it was taken out
+    bool was_blocked = false;  // in a transfer or a file lock, from which it was taken out
   };
   // The report may be of another thread that has started or died. Throws Unsupported if `running` spins, or blocks in a
-  // call that is not a transfer.
+  // call that is neither a transfer nor a file lock.
   Report await(Thread& running);
 
   static constexpr Time usual_tick = std::chrono::milliseconds(5);

@@ -37,6 +37,7 @@ struct SimulatedProgram {
 SimulatedProgram simulate_program(const std::string& name, simulator::Options options = {}) {
   const os::Descriptor output = os::memory_file(), trace = os::memory_file();
   options.trace = [&](const simulator::TraceEvent& event) { trace.write_all(to_string(event) + "\n"); };
+  options.refused = [&](std::uint16_t, const std::string& what) { output.write_all("refused " + what); };
   const auto simulate = [&] {
     try {
       EXPECT_EQ(simulator::simulate(options, [&] { return run_program(name, output); }), 0);
@@ -49,17 +50,33 @@ SimulatedProgram simulate_program(const std::string& name, simulator::Options op
 }
 
 TEST_F(Simulator, BehavesLikeTheKernelAndTheSameEveryTime) {
-  for (const std::string name :
-       {"blocking_transfers_are_complete", "a_stream_can_be_half_closed", "closing_with_unread_data_resets",
-        "a_closed_port_refuses", "a_shutdown_ends_a_blocked_accept", "waits_end_at_their_timeouts",
-        "a_signal_interrupts_or_restarts_a_call", "children_are_stopped_killed_and_awaited",
-        "exec_ends_the_other_threads", "a_loop_around_the_clock_lets_others_run"}) {
+  for (const std::string name : {"blocking_transfers_are_complete",
+                                 "a_stream_can_be_half_closed",
+                                 "closing_with_unread_data_resets",
+                                 "a_closed_port_refuses",
+                                 "a_shutdown_ends_a_blocked_accept",
+                                 "waits_end_at_their_timeouts",
+                                 "a_signal_interrupts_or_restarts_a_call",
+                                 "children_are_stopped_killed_and_awaited",
+                                 "exec_ends_the_other_threads",
+                                 "a_loop_around_the_clock_lets_others_run",
+                                 "signals_can_be_read_from_a_descriptor",
+                                 "timers_send_signals_and_start_threads",
+                                 "a_pid_namespace_has_its_own_ids_and_ends_with_its_first_process",
+                                 "a_file_lock_is_awaited",
+                                 "asynchronous_writes_complete",
+                                 "a_loop_around_a_poll_lets_others_run",
+                                 "listeners_share_a_port",
+                                 "a_duplicated_socket_is_reset",
+                                 "the_machine_has_its_usual_files",
+                                 "random_file_operations",
+                                 "random_socket_operations"}) {
     SCOPED_TRACE(name);
     const os::Descriptor real = os::memory_file();
     in_own_sandbox([&] { run_program(name, real); });
-    EXPECT_EQ(real.read_at(0, real.size()), "exit status 0");
+    EXPECT_THAT(real.read_at(0, real.size()), ::testing::EndsWith("exit status 0"));
     const SimulatedProgram simulated = simulate_program(name);
-    EXPECT_EQ(simulated.output, "exit status 0");
+    EXPECT_EQ(simulated.output, real.read_at(0, real.size()));
     EXPECT_TRUE(simulated == simulate_program(name));
   }
 }
@@ -67,6 +84,10 @@ TEST_F(Simulator, BehavesLikeTheKernelAndTheSameEveryTime) {
 // Only virtual time guarantees that the read has blocked by then.
 TEST_F(Simulator, LetsABlockedReadKeepItsFileWhenTheDescriptorIsReused) {
   EXPECT_EQ(simulate_program("a_blocked_read_keeps_its_file").output, "exit status 0");
+}
+
+TEST_F(Simulator, GivesASynchronousWriteTheDurationOfASync) {
+  EXPECT_EQ(simulate_program("synchronous_writes_take_time").output, "exit status 0");
 }
 
 TEST_F(Simulator, LetsTheSeedAloneDecideWhatAProgramObserves) {
@@ -81,10 +102,11 @@ TEST_F(Simulator, LetsTheSeedAloneDecideWhatAProgramObserves) {
 }
 
 TEST_F(Simulator, NamesWhatItCannotSimulate) {
-  EXPECT_THAT(simulate_program("call_signalfd").output, HasSubstr("made the unsupported system call signalfd4"));
+  EXPECT_THAT(simulate_program("create_a_semaphore").output, HasSubstr("made the unsupported system call semget"));
   EXPECT_THAT(simulate_program("spin", {.spin_limit = 1s}).output,
               HasSubstr("\"python3\" of the harness or its adapter spins"));
-  EXPECT_THAT(simulate_program("wait_for_a_file_lock", {.spin_limit = 2s}).output, HasSubstr("blocks in flock"));
+  EXPECT_THAT(simulate_program("wait_to_open_a_fifo", {.spin_limit = 2s}).output, HasSubstr("blocks in openat"));
+  EXPECT_THAT(simulate_program("need_a_hidden_file").output, HasSubstr("refused /proc/vmstat"));
 }
 
 TEST_F(Simulator, NeedsNoPrivileges) {

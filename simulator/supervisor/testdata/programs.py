@@ -8,9 +8,11 @@ import ctypes
 import errno
 import fcntl
 import os
+import random
 import select
 import signal
 import socket
+import stat
 import struct
 import subprocess
 import sys
@@ -155,6 +157,152 @@ def a_loop_around_the_clock_lets_others_run():
         time.time()
 
 
+def signals_can_be_read_from_a_descriptor():
+    numbers = [signal.SIGUSR1, signal.SIGCHLD]
+    signal.pthread_sigmask(signal.SIG_BLOCK, numbers)
+    os.kill(os.getpid(), signal.SIGUSR1)
+    descriptor = libc.signalfd(-1, sum(1 << number - 1 for number in numbers).to_bytes(128, "little"), 0)
+    assert os.read(descriptor, 128)[0] == signal.SIGUSR1
+    later(os.kill, os.getpid(), signal.SIGUSR1)
+    poller = select.epoll()
+    poller.register(descriptor, select.EPOLLIN)
+    assert poller.poll() and os.read(descriptor, 128)[0] == signal.SIGUSR1
+    assert not poller.poll(0) and not signal.sigpending()
+    subprocess.Popen(["sleep", "0.01"])
+    assert os.read(descriptor, 128)[0] == signal.SIGCHLD
+
+
+def timers_send_signals_and_start_threads():
+    assert subprocess.call(["timeout", "0.02", "sleep", "1000"]) == 124
+    reader, writer = os.pipe()
+    timer, in_thread = ctypes.c_void_p(), 2
+    event = struct.pack("liiP40x", writer, 0, in_thread, ctypes.cast(libc.close, ctypes.c_void_p).value)
+    assert libc.timer_create(time.CLOCK_MONOTONIC, event, ctypes.byref(timer)) == 0
+    assert libc.timer_settime(timer, 0, struct.pack("4l", 0, 0, 0, 1000), None) == 0
+    assert os.read(reader, 1) == b"" and libc.timer_delete(timer) == 0
+    state = ctypes.create_string_buffer(208)
+    assert libc.adjtimex(state) >= 0 and abs(struct.unpack_from("l", state, 72)[0] - time.time()) < 60
+
+
+def a_pid_namespace_has_its_own_ids_and_ends_with_its_first_process():
+    shell = ["unshare", "--fork", "--kill-child", "--pid", "sh", "-c"]
+    assert subprocess.check_output([*shell, "sleep 1000 & timeout 0.02 sleep 1000; echo $$"]) == b"1\n"
+    child = subprocess.Popen([*shell, "sleep 1000 & echo; wait"], stdout=subprocess.PIPE)
+    child.stdout.readline()
+    child.kill()
+    assert child.stdout.read() == b""
+
+
+def a_file_lock_is_awaited():
+    for lock in "flock", "lockf":
+        file, (reader, writer) = open(lock, "w"), os.pipe()
+        if os.fork() == 0:
+            own = open(lock, "w")
+            getattr(fcntl, lock)(own, fcntl.LOCK_EX)
+            os.write(writer, b"a")
+            time.sleep(0.02)
+            os._exit(os.write(writer, b"b"))
+        os.read(reader, 1)
+        getattr(fcntl, lock)(file, fcntl.LOCK_EX)
+        assert select.select([reader], [], [], 0)[0]
+
+
+def asynchronous_writes_complete():
+    io_setup, io_getevents, io_submit = 206, 208, 209
+    context, data, event = ctypes.c_ulong(), ctypes.create_string_buffer(b"abc"), ctypes.create_string_buffer(32)
+    assert libc.syscall(io_setup, 8, ctypes.byref(context)) == 0
+    assert libc.syscall(io_getevents, context, 1, 1, event, struct.pack("ll", 0, 1000)) == 0
+    file = os.open("file", os.O_CREAT | os.O_RDWR | os.O_DSYNC)
+    request = ctypes.c_char_p(struct.pack("16xHhIQQ24x", 1, 0, file, ctypes.addressof(data), 3))
+    later(libc.syscall, io_submit, context, 1, ctypes.byref(request))
+    assert libc.syscall(io_getevents, context, 1, 1, event, None) == 1 and os.read(file, 9) == b"abc"
+
+
+def a_loop_around_a_poll_lets_others_run():
+    for poller in select.poll(), select.epoll():
+        reader, writer = os.pipe()
+        poller.register(reader, select.POLLIN)
+        later(os.write, writer, b"x")
+        while not poller.poll(0):
+            pass
+
+
+def listeners_share_a_port():
+    listeners = [socket.create_server(("", 7000), reuse_port=True) for _ in range(2)]
+    for _ in range(40):
+        socket.create_connection(("127.0.0.1", 7000))
+    for listener in listeners:
+        assert select.select([listener], [listener], [])[:2] == ([listener], [])
+    listeners[0].close()
+    time.sleep(0.01)
+    socket.create_connection(("127.0.0.1", 7000))
+
+
+def a_duplicated_socket_is_reset():
+    client, server = connected_pair()
+    client = client.dup()
+    server.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    server.close()
+    assert error_of(client.recv, 1) == errno.ECONNRESET
+
+
+def the_machine_has_its_usual_files():
+    assert stat.S_ISCHR(os.fstat(os.open("/dev/urandom", os.O_RDONLY)).st_mode)
+    assert " /run tmpfs " in open("/proc/mounts").read() and os.statvfs(".").f_bavail > 0
+
+
+def random_file_operations():
+    """Prints the results, and the order of the modification times at irregular moments."""
+    choice = random.Random(1).choice
+    names = ["a", "b", "c", "d"]
+
+    def write(name, flags):
+        with open(os.open(name, os.O_WRONLY | flags), "w") as file:
+            file.write("x")
+
+    operations = [os.mkdir, os.rmdir, os.unlink, lambda name: os.truncate(name, os.stat(name).st_size + 1), os.utime,
+                  lambda name: os.rename(name, choice(names)), lambda name: os.utime(name, (0, choice(range(1000)))),
+                  lambda name: write(name + "/file", os.O_CREAT), lambda name: os.unlink(name + "/file")]
+    operations += [lambda name, flags=flags: write(name, flags) for flags in (0, os.O_CREAT, os.O_CREAT | os.O_DSYNC)]
+    for step in range(400):
+        error = error_of(choice(operations), choice(names))
+        if error is None:
+            time.sleep(0.025)  # longer than a tick of the kernel's clock
+        print(step, error, choice(range(4)) or sorted(filter(os.path.exists, names), key=os.path.getmtime))
+
+
+def random_socket_operations():
+    """Prints which sockets can bind and listen on a port, and from which address they see a client."""
+    choice = random.Random(1).choice
+    addresses = ["0.0.0.0", "127.0.0.1", "127.0.0.2"]
+    if os.path.exists("/proc/sys/net/ipv6/conf/lo") and open("/proc/sys/net/ipv6/conf/lo/disable_ipv6").read() == "0\n":
+        addresses += ["::", "::1", "::ffff:127.0.0.1"]
+    for port in range(7000, 7200):
+        sockets = []
+        for address in choice(addresses), choice(addresses):
+            one = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET)
+            options = [(socket.SOL_SOCKET, name, choice([0, 1])) for name in (socket.SO_REUSEADDR, socket.SO_REUSEPORT)]
+            if address == "::":
+                options.append((socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, choice([0, 1])))
+            for option in options:
+                one.setsockopt(*option)
+            error = error_of(one.bind, (address, port)) or choice([0, 1]) and error_of(one.listen)
+            print(port, address, options, error)
+            sockets.append((one, error is None))
+        listeners = [one for one, listens in sockets if listens]
+        client = socket.socket()
+        if client.connect_ex((choice(addresses[1:3]), port)) == 0 and len(listeners) == 1:
+            accepted, peer = listeners[0].accept()
+            print(accepted.getsockname(), peer[0])
+
+
+def synchronous_writes_take_time():
+    for flags in 0, os.O_DSYNC, 0, os.O_SYNC:
+        file, start = os.open("file", os.O_CREAT | os.O_WRONLY | flags), time.monotonic()
+        os.write(file, b"x")
+        assert (time.monotonic() - start > 100e-6) == (flags != 0)
+
+
 def observe():
     """Prints what differs between real runs."""
     order = []
@@ -164,7 +312,8 @@ def observe():
     time.sleep(3600)
     print(order, time.time_ns(), time.process_time(), os.times(), os.getpid(), id(order), hash("a"), os.urandom(8))
     print(open("/dev/urandom", "rb").read(1 << 20)[-8:], os.getloadavg(), os.cpu_count(), connected_pair())
-    print(os.fstat(os.open("/run/new", os.O_CREAT)), os.fstat(os.pipe()[0]))
+    print(os.fstat(os.open("/run/new", os.O_CREAT)), os.fstat(os.pipe()[0]), os.statvfs("/"))
+    print(os.stat("/run").st_mtime_ns, os.stat("/proc/self").st_mtime_ns)
     for name in "self/stat", "self/status", "meminfo", "uptime", "stat", "sys/kernel/random/uuid":
         print(open("/proc/" + name).read())
     cxx, device = ctypes.CDLL("libstdc++.so.6"), ctypes.create_string_buffer(5000)
@@ -178,13 +327,17 @@ def spin():
         pass
 
 
-def call_signalfd():
-    libc.signalfd(-1, bytes(128), 0)
+def create_a_semaphore():
+    libc.semget(0, 1, 0)
 
 
-def wait_for_a_file_lock():
-    for _ in range(2):
-        fcntl.flock(os.open("/run/lock", os.O_CREAT), fcntl.LOCK_EX)
+def wait_to_open_a_fifo():
+    os.mkfifo("fifo")
+    open("fifo", "w")
+
+
+def need_a_hidden_file():
+    sys.exit(error_of(open, "/proc/vmstat"))
 
 
 globals()[sys.argv[1]]()
