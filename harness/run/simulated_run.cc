@@ -11,9 +11,11 @@
 #include <system_error>
 
 #include "harness/cluster/nodes/cluster_error.h"
+#include "harness/cluster/nodes/node_log.h"
 #include "harness/record/directory/coverage_environment.h"
 #include "harness/record/directory/sparse_file.h"
 #include "harness/record/history/open_sink.h"
+#include "harness/record/redaction/printable.h"
 #include "harness/run/process/failure.h"
 #include "harness/run/process/interruption.h"
 #include "harness/spec/schema/config_error.h"
@@ -29,6 +31,7 @@ namespace fs = std::filesystem;
 
 constexpr const char* fixed_run_directory = "/run/ordeal";
 constexpr const char* fixed_nodes_directory = "/run/ordeal/nodes";
+constexpr const char* fixed_home = "/run/ordeal-home";
 constexpr const char* fixed_temporary_directory = "/run/ordeal/nodes/.tmp";
 
 // A new tmpfs has the same inode numbers and the same order of directory entries in every run.
@@ -97,12 +100,24 @@ void take_tls_randomness_from_seed() {
 #pragma GCC diagnostic pop
 }
 
+// Runtimes copy the environment to their heap, so even the length of a variable decides when garbage is collected.
+std::string uniform_value(const std::string& name, const std::string& value) {
+  if (name == "HOME") {
+    fs::create_directory_symlink(fs::absolute(value), fixed_home);
+    return fixed_home;
+  }
+  if (name != "PATH") return value;
+  constexpr std::size_t length = 2000;
+  std::string padded = value + ":/nonexistent";
+  return padded.append(length - padded.size() % length, '/');
+}
+
 int run_as_guest(const RunDirectory& folder, const SimulationInput& input, const SimulatedCluster& cluster) try {
   std::vector<char*> original;
   for (char** variable = ::environ; *variable != nullptr; ++variable) original.push_back(*variable);
   take_tls_randomness_from_seed();
   ::clearenv();
-  for (const auto& [name, value] : input.environment) ::setenv(name.c_str(), value.c_str(), 1);
+  for (const auto& [name, value] : input.environment) ::setenv(name.c_str(), uniform_value(name, value).c_str(), 1);
   return cluster(RunDirectory(fixed_run_directory), [&] {
     ask(simulator::guest::Finish{.was_disturbed = interrupted()});
     for (char* variable : original) ::putenv(variable);
@@ -151,6 +166,12 @@ int run_simulated(const RunDirectory& folder, std::uint64_t seed, const Simulati
                              .data_directory = fixed_nodes_directory,
                              .trace = [&](const simulator::TraceEvent& event) { recorder.add(event); },
                              .finish = [&](bool was_disturbed) { recorder.finish(!was_disturbed); }};
+  std::string refusal;
+  options.refused = [&](std::uint16_t host, const std::string& what) {
+    const std::string node = host == 0 ? "the adapter" : fmt::format("n{}", host);
+    refusal = fmt::format("a process of {} failed soon after deterministic mode had refused {}", node, printable(what));
+    if (host > 0) NodeLog(fs::path(fixed_nodes_directory) / node).mark(refusal);
+  };
   if (input.branch) options.reseeds[nanoseconds(input.branch->at_ns)] = input.branch->seed;
   if (const auto& debug = input.debug)
     options.debug = {nanoseconds(debug->at_ns), static_cast<std::uint16_t>(debug->node), debug->socket};
@@ -160,6 +181,7 @@ int run_simulated(const RunDirectory& folder, std::uint64_t seed, const Simulati
     return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);  // as the sandbox reports a crash
   });
   recorder.finish(/*is_complete=*/false);  // after an error, the logs explain it
+  if (code != 0 && !refusal.empty()) os::log_warning("{}; if it needs that, run it without --deterministic", refusal);
   return code;
 }
 

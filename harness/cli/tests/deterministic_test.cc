@@ -58,6 +58,29 @@ TEST_F(DeterministicMode, RepeatsManyKindsOfFaultByteForByteFromAnotherShell) {
     EXPECT_TRUE(!stored(file).empty() && stored(file) == read_all(again / file)) << file;
 }
 
+TEST_F(DeterministicMode, GivesNodesAnEnvironmentOfOneSizeInEveryShell) {
+  run_steps("env | wc -c");
+  ordeal({"scenario", "./steps.yaml", "--target=./mine.yaml", "--deterministic", "--run-dir=other"},
+         [] { return ::setenv("HOME", "/elsewhere", 1) == 0 && ::setenv("PATH", "/other:/usr/bin:/bin", 1) == 0; });
+  EXPECT_NE(stored("nodes/n1/stdout.log"), "");
+  EXPECT_EQ(stored("nodes/n1/stdout.log"), read_all(folder_ / "other/nodes/n1/stdout.log"));
+}
+
+TEST_F(DeterministicMode, RepeatsARunOrItsBundleWithACopyOfTheBinary) {
+  ASSERT_EQ(run_steps("rm -f data/*").exit_code, 1);
+  fs::copy(fs::path(ORDEAL_PROGRAM).replace_filename("raftd"), folder_);
+  ASSERT_EQ(ordeal({"report", "run", "--bundle", "--to=bundle.tar.gz"}).exit_code, 0);
+  for (const char* source : {"run", "bundle.tar.gz"}) {
+    const Finished replay = ordeal({"replay", source, "--binary=./raftd"});
+    EXPECT_TRUE(has_parts(replay.out, {"identical    1 of 1", "failed       1 of 1"})) << replay.err;
+  }
+}
+
+TEST_F(DeterministicMode, NamesWhatItRefusedANodeThatThenExits) {
+  EXPECT_TRUE(has_parts(run_steps("cat /proc/vmstat || exit").err, {"n1 failed", "refused /proc/vmstat"}));
+  EXPECT_TRUE(contains(stored("nodes/n1/stderr.log"), "refused /proc/vmstat"));
+}
+
 TEST_F(DeterministicMode, GeneratesTheSameCertificatesInAReplay) {
   run_steps("cat tls/*");
   EXPECT_TRUE(contains(stored("nodes/n1/stdout.log"), "BEGIN CERTIFICATE"));

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "harness/record/directory/injected_schedule.h"
@@ -92,6 +93,10 @@ RecordedRun read_simulated_run(const RunDirectory& directory, bool must_be_compl
                     as_typed(directory.path()), record.input.command));
   }
   record.input.debug.reset();
+  for (auto& [name, value] : record.input.environment) {  // a bundle has no local paths
+    const char* own = std::getenv(name.c_str());
+    if (is_bundle(directory) && own != nullptr && (name.ends_with("PATH") || name.ends_with("HOME"))) value = own;
+  }
   run.test = repeating(read_test(directory), record.input);
   run.test.build = run.build.program;
   run.test.policy.compact = false;

@@ -38,6 +38,23 @@ class UnpackedFile : private std::streambuf, public std::istream {
   std::array<char, 1 << 16> buffer_;
 };
 
+// The command of a start names the program by a path that differs between machines.
+std::string_view without_command(std::string_view line) {
+  const bool is_start = line.starts_with(harness_mark) && line.substr(harness_mark.size()).starts_with(starting_mark);
+  return is_start ? line.substr(0, line.find('/')) : line;
+}
+
+// Hashes in pieces, so that a long log takes little memory.
+std::string hash_log(const fs::path& path) {
+  std::ifstream log(path);
+  std::string text;
+  for (std::string line; std::getline(log, line);) {
+    text.append(without_command(line)) += '\n';
+    if (text.size() > 1 << 20) text = sha256_of_text(text);
+  }
+  return sha256_of_text(text);
+}
+
 std::string first_differing_event(const fs::path& one, const fs::path& other) {
   if (!exists(one) || !exists(other)) return "the system calls or messages differ, and trace.zst was not kept";
   UnpackedFile first(one), second(other);
@@ -61,7 +78,7 @@ std::string first_differing_line(const std::string& name, const RunDirectory& on
     std::string was, is;
     std::getline(first, was);
     std::getline(second, is);
-    if (was == is || (number == 1 && name == hashed_history)) continue;
+    if (without_command(was) == without_command(is) || (number == 1 && name == hashed_history)) continue;
     const auto same = static_cast<std::size_t>(std::ranges::mismatch(was, is).in1 - was.begin());
     const std::size_t from = same - std::min<std::size_t>(same, 60);
     return fmt::format("{}:{}: the first run has \"{}\"; the second has \"{}\"", name, number,
@@ -100,7 +117,7 @@ std::map<std::string, std::string> hash_run_files(const RunDirectory& folder) {
   std::map<std::string, std::string> hashes{
       {std::string(hashed_history), sha256_of_file(folder.history(), first_line.size() + 1)}};
   const auto add = [&](const fs::path& name) {
-    if (exists(folder.path() / name)) hashes[name] = sha256_of_file(folder.path() / name);
+    if (exists(folder.path() / name)) hashes[name] = hash_log(folder.path() / name);
   };
   add("adapter.log");
   for (const fs::path& node : fs::directory_iterator(folder.path() / "nodes")) {

@@ -195,7 +195,9 @@ std::vector<std::string> hints_for(const Issue& issue, const RunDirectory& folde
   if (issue.rates.empty())
     hints.push_back(fmt::format("To state a repeat rate, run `ordeal replay RUN{}` and write the bundle again.",
                                 is_simulated(folder) ? " --real-time" : ""));
-  if (is_simulated(folder)) hints.emplace_back("The run was deterministic, but the bundle replays it in real time.");
+  if (is_simulated(folder))
+    hints.emplace_back(
+        "With the same builds of ordeal and the server, `ordeal replay BUNDLE --recorded` repeats the run exactly.");
   if (issue.shrunk.empty())
     hints.emplace_back("To minimize the steps, run `ordeal shrink RUN --regression` and write the bundle again.");
   if (issue.results.build.version.empty())

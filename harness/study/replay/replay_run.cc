@@ -43,7 +43,7 @@ bool choose_build(const ReplayRequest& flags, RecordedRun& run) {
                  as_typed(target.build.empty() ? binary : fs::path(target.build)));
   }
   run.test.build = binary;
-  return sum == run.build.sha256 && binary == run.build.program;
+  return sum == run.build.sha256;
 }
 
 // A bundle stays unpacked in the store, because the failed replays refer to its files.
@@ -115,14 +115,30 @@ int replay_simulation(const RunDirectory& source, const ReplayRequest& flags) {
   if (!tally.divergence.empty()) fmt::print("divergence   {}\n", for_terminal(tally.divergence));
   if (tally.runs > 0) fmt::print("run          {}\n", as_typed(tally.kept));
   if (!tally.error.empty()) throw std::runtime_error("a replay did not finish: " + tally.error);
-  if (!is_recorded && run.has_failed() && rate.failed == 0)
+  if (run.has_failed() && rate.failed == 0)
     os::log_info("note: the replay took another course, so it does not prove a fix; try more seeds");
-  if (is_recorded && run.has_failed() && ::access(source.path().c_str(), W_OK) == 0)
+  // On another machine or at another path, a program may behave differently.
+  const bool must_repeat = is_recorded && run.test.build == run.build.program;
+  if (must_repeat && run.has_failed() && ::access(source.path().c_str(), W_OK) == 0)
     update_causality(source, [&](Causality& known) { add_to_causality(tally, known); });
-  if (is_recorded && !tally.divergence.empty()) return static_cast<int>(ExitCode::harness_failure);
+  if (must_repeat && !tally.divergence.empty()) return static_cast<int>(ExitCode::harness_failure);
+  if (is_bundle(source) && run.has_failed() && rate.failed == 0) {
+    os::log_info("note: add --real-time to repeat the bundle's test several times");
+    return static_cast<int>(ExitCode::inconclusive);
+  }
   return static_cast<int>(rate.failed > 0                   ? ExitCode::violated
                           : tally.outcomes.passed() < times ? ExitCode::inconclusive
                                                             : ExitCode::valid);
+}
+
+// With any other build, a deterministic run would only be one random attempt.
+bool bundle_repeats_exactly(const RunDirectory& bundle, const ReplayRequest& flags) {
+  const SimulationRecord record = read_simulation(bundle.path() / simulation_file);
+  if (!record.is_complete || record.ordeal_version != flags.ordeal_version) return false;
+  const RecordedRun run = read_reproducer(bundle);
+  const Target& target = run.test.target.target;
+  return (run.shrunk.empty() || flags.recorded) &&
+         build_of(target, target_binary(flags.binary, target)).sha256 == run.build.sha256;
 }
 
 }  // namespace
@@ -138,7 +154,8 @@ int replay_run(const ReplayRequest& flags) {
     os::log_info("executing the commands of the bundle in {}", as_typed(source.path()));
     print_commands(source, stderr);
   }
-  if (is_simulated(source) && !is_bundle(source) && !flags.real_time && !flags.retarget)
+  if (is_simulated(source) && !flags.real_time && !flags.retarget &&
+      (!is_bundle(source) || bundle_repeats_exactly(source, flags)))
     return replay_simulation(source, flags);
   if (!flags.debug.empty())
     throw ConfigError("--debug needs the directory of a run that was started with --deterministic");
@@ -164,7 +181,8 @@ int replay_run(const ReplayRequest& flags) {
                              .vary = run.shrunk.empty() ? Variation() : vary_seed,
                              .finished = print_replay});
   print_tally(tally, run);
-  if (is_recorded) save_rate(source, run, run.test.script != as_recorded, tally.among_conclusive());
+  if (is_recorded && !is_bundle(source))
+    save_rate(source, run, run.test.script != as_recorded, tally.among_conclusive());
   if (!tally.fingerprints.empty()) return static_cast<int>(ExitCode::violated);
   if (tally.harness_failures > 0) return static_cast<int>(ExitCode::harness_failure);
   return static_cast<int>(tally.rate.runs < times ? ExitCode::inconclusive : ExitCode::valid);
