@@ -72,6 +72,7 @@ class ServerReader {
       case apply:
         return learn_commit(event);
       case configuration:
+        if (event.last) compare_voters(*event.last, event.configuration);
         return configure(event.configuration);
     }
   }
@@ -130,7 +131,6 @@ class ServerReader {
       log_ = {};
     }
     here_.term = event.term;
-    if (event.last) compare_voters(*event.last, event.configuration);
     // After a kill, the server may have recovered writes that were never synced.
     if (event.candidate && !event.candidate->empty())
       server().votes[event.term].push_back({*event.candidate, here_, starts_, /*synced=*/false});

@@ -82,7 +82,7 @@ TEST(RaftEvents, NameTheBrokenRuleAndPassOnItsCorrectTwins) {
        "; restart; start term=1 last=1@1",
        "persistent state: n2 stored entry 2 of term 1, which n1 committed, and then restarted without it",
        {" synced=false; restart; start term=1 last=1@1", "; append 3@1; restart; start term=1 last=2@1"}},
-      {"append 1@1 count=2 voters=[1,2]; restart; start term=2 {}",
+      {"append 1@1 count=2 voters=[1,2]; restart; configuration {}",
        "last=2@1 voters=[1,2,3]",
        "latest configuration: with a log that ended at entry 2 of term 1, n1 used the voters 1, 2, but later the same",
        {"last=2@1 voters=[2,1]", "last=3@1 voters=[1,2,3]", "last=2@2 voters=[1,2,3]", "last=2@1 voters=[]"}},

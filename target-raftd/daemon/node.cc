@@ -119,10 +119,9 @@ Node::Node(asio::io_context& loop, const Flags& flags, std::function<void(std::s
   applied_index_ = found.snapshot.meta.position.index;
   applied_term_ = found.snapshot.meta.position.term;
   incarnation_ = folder_->identity().incarnation;
-  const raft::HardState hard_state = found.hard_state;
-  const raft::LogPosition snapshot = found.snapshot.meta.position;
+  events_.started(found, store_.state_hash());
   raft_ = std::make_unique<raft::Raft>(raft_config(flags), std::move(found));
-  events_.started(*raft_, hard_state, snapshot, store_.state_hash());
+  events_.recovered(*raft_);
   noted_ = raft_->status();
   start_network();
   start_threads();

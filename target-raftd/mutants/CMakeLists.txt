@@ -46,7 +46,7 @@ function(mutant_test mutant check)
   set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT 300)
 endfunction()
 
-# These patch only raft/ and kv/, whose sources compile quickly.
+# These patch only sources that compile quickly.
 set(testdata ${CMAKE_CURRENT_SOURCE_DIR}/testdata)
 mutant_test(readindex-late-ack linearizable scenario late-answers-confirm-no-read)
 mutant_test(follower-ack-before-fsync linearizable scenario power-failure-of-all)
@@ -56,6 +56,7 @@ mutant_test(vote-stale-log set,convergence scenario ${testdata}/stale-candidate.
 mutant_test(dedup-not-in-snapshot status scenario ${testdata}/restore-sessions.yaml)
 mutant_test(checkquorum-off-bridge availability scenario ${testdata}/leader-behind-bridge.yaml)
 mutant_test(vote-volatile raft scenario vote-survives-restart --target=raftd-events)
+mutant_test(wal-resurrect-overwritten raft scenario restart-after-truncation --target=raftd-events)
 mutant_test(transfer-drop steps scenario failed-hand-over-ends)
 set(contention run ${testdata}/contention.yaml --seed=1)
 mutant_test(txn-last-compare bank ${contention} --set=workload.name=bank)

@@ -19,14 +19,22 @@ std::vector<NodeId> voter_ids(const Configuration& configuration) {
 
 }  // namespace
 
-void EventReporter::started(const Raft& raft, const HardState& found, LogPosition snapshot, std::uint64_t state_hash) {
+void EventReporter::started(const Persisted& found, std::uint64_t state_hash) {
   if (!print_) return;
-  const auto& [term, vote] = found;
-  const LogPosition last = before_.last_log = raft.status().last_log;
-  print_(fmt::format(R"({{"raft":"start","term":{},"for":{},"last_index":{},"last_term":{},"voters":[{}]}})", term,
-                     vote ? std::to_string(*vote) : "null", last.index, last.term,
-                     fmt::join(voter_ids(raft.configuration()), ",")));
-  if (snapshot.index > 0) applied(snapshot, state_hash);
+  const auto& [term, vote] = found.hard_state;
+  const LogPosition last =
+      found.entries.empty() ? found.log_base : LogPosition{found.entries.back().term, found.entries.back().index};
+  before_.last_log = last;
+  print_(fmt::format(R"({{"raft":"start","term":{},"for":{},"last_index":{},"last_term":{}}})", term,
+                     vote ? std::to_string(*vote) : "null", last.index, last.term));
+  if (found.snapshot.meta.position.index > 0) applied(found.snapshot.meta.position, state_hash);
+}
+
+void EventReporter::recovered(const Raft& raft) {
+  if (!print_) return;
+  voters_ = voter_ids(raft.configuration());
+  print_(fmt::format(R"({{"raft":"configuration","voters":[{}],"last_index":{},"last_term":{}}})",
+                     fmt::join(voters_, ","), before_.last_log.index, before_.last_log.term));
 }
 
 void EventReporter::took(const Raft& raft, const Effects& effects) {

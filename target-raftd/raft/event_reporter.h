@@ -21,7 +21,8 @@ class EventReporter {
 
   explicit EventReporter(Print print = {}) : print_(std::move(print)) {}  // without `print`, it does nothing
 
-  void started(const Raft& raft, const HardState& found, LogPosition snapshot, std::uint64_t state_hash);
+  void started(const Persisted& found, std::uint64_t state_hash);  // before Raft can reject what was found
+  void recovered(const Raft& raft);
   void took(const Raft& raft, const Effects& effects);  // directly after take_effects()
   void writes(std::uint64_t job);                       // the job stores the last effects
   void written(std::uint64_t job);                      // all jobs up to this one are durable; call it before sending

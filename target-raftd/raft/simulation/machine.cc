@@ -44,8 +44,9 @@ void Machine::start() {
   judge().started(id_, found, store_);
   if (world_.events)
     events_ = raft::EventReporter([this](const std::string& line) { world_.events(fmt::format("{} {}", id_, line)); });
+  events_.started(found, store_.state_hash());
   raft_.emplace(config(), found);
-  events_.started(*raft_, found.hard_state, found.snapshot.meta.position, store_.state_hash());
+  events_.recovered(*raft_);
   tick();
 }
 
