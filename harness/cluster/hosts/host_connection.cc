@@ -93,7 +93,7 @@ void HostConnection::send(const CopiedProgram& program) {
   }
 }
 
-Frame HostConnection::install(const std::vector<CopiedProgram>& programs, const boost::json::object& hello) {
+void HostConnection::install(const std::vector<CopiedProgram>& programs) {
   try {
     while (next_line() != "ordeal host") continue;
     std::string lacking;
@@ -113,6 +113,13 @@ Frame HostConnection::install(const std::vector<CopiedProgram>& programs, const 
                       "`dpkg -S LIBRARY` on this machine to find them){}",
                       host_, lacking));
     }
+  } catch (const std::system_error&) {
+    refuse("the connection was lost");
+  }
+}
+
+Frame HostConnection::start_agent(const boost::json::object& hello) {
+  try {
     write_bytes(to_agent_, "run\n");
     write_frame(to_agent_, {hello});
     const std::optional<Frame> answer = reader_.next(agent_answers_within);

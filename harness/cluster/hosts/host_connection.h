@@ -1,6 +1,6 @@
 // The connection to one host of a run: an ssh process here, and ordeal's agent there. It has two phases:
 //
-//   before the sandbox   the constructor starts ssh; install() copies the programs and sends the agent its first
+//   before the sandbox   the constructor starts ssh; install() copies the programs; start_agent() sends the first
 //                        message. The process has a single thread, and keeps it that way
 //   in the sandbox       listen() starts a thread that passes on the agent's events, and any thread may call ask().
 //                        Both use the descriptors that the sandbox has inherited
@@ -44,10 +44,11 @@ class HostConnection {
   HostConnection(const HostConnection&) = delete;
   HostConnection& operator=(const HostConnection&) = delete;
 
-  // Copies the programs that the host lacks, and starts the agent. The first program is ordeal itself, the last the
-  // target's. Sends the agent `hello` and returns its answer. Throws ClusterError with the host, the reason and the
-  // cure.
-  Frame install(const std::vector<CopiedProgram>& programs, const boost::json::object& hello);
+  // Copies the programs that the host lacks. The first program is ordeal itself, the last the target's. Throws
+  // ClusterError with the host, the reason and the cure.
+  void install(const std::vector<CopiedProgram>& programs);
+  // Returns the agent's response to `hello`, or throws likewise. The agent exits unless listen() follows within 30 s.
+  Frame start_agent(const boost::json::object& hello);
 
   const std::string& host() const { return host_; }
   const std::vector<std::filesystem::path>& programs() const { return programs_; }  // where they lie on the host

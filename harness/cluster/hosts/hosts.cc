@@ -41,8 +41,10 @@ Hosts connect_hosts(const Plan& plan, const std::string& target_yaml, const Node
   for (const std::string& node : node_names(plan.nodes + plan.spares)) {
     hosts.push_back({.node = node, .connection = std::make_unique<HostConnection>(plan.hosts[hosts.size()])});
   }
+  // Copying may take longer than a running agent waits.
+  for (const HostOfNode& host : hosts) host.connection->install(programs);
   for (HostOfNode& host : hosts) {
-    const Frame login = host.connection->install(programs, hello);
+    const Frame login = host.connection->start_agent(hello);
     host.address = login.text("address");
     require_reachable_address(host.connection->host(), host.address, static_cast<std::uint16_t>(login.number("port")));
   }

@@ -416,6 +416,11 @@ steps:
         self.assertIn("host guest@a: partitions, packet faults and faults triggered by `append` require root "
                       "on the host", self.printed())
 
+    def test_one_host_may_take_longer_to_prepare_than_the_agents_of_the_others_would_wait(self) -> None:
+        config = self.folder / "ssh_config"
+        config.write_text((WORLD / "ssh_config").read_text() + 'Match originalhost c exec "sleep 35"\n')
+        self.assertEqual(self.start(PLAN, "--set", "nemesis.faults=[]", config=config).wait(), 0, self.printed())
+
     def test_a_question_that_names_the_folder_of_a_node_is_asked_on_its_host(self) -> None:
         (self.folder / "target.yaml").write_text(ASKED_BY_COMMAND)
         ordeal = self.start(OF_A_GUEST, "--set", "target=./target.yaml", "--set", "nemesis.faults=[stop]")
