@@ -67,9 +67,9 @@ TEST_F(TargetsCheck, FindsThatAllWorksThatTheFileOfRaftdSays) {
 }
 
 TEST_F(TargetsCheck, WaitsForTheFirstElectionOfATargetWithoutALeaderProbe) {
-  const EndedProgram ended = ordeal(
-      {"targets", "check", "--without-faults",
-       raftd_but("leader: ~\ntransfer: ~\nmembers: ~\nextra-args: [--election-timeout=2s, --deadline=100ms]\n")});
+  const EndedProgram ended = ordeal({"targets", "check", "--without-faults",
+                                     raftd_but("leader: ~\ntransfer: ~\nmembers: ~\nlimits: {value-bytes: 1KiB}\n"
+                                               "extra-args: [--election-timeout=2s, --deadline=100ms]\n")});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
   EXPECT_THAT(ended.output, AllOf(HasSubstr("ok     register     write 1: ok"), HasSubstr("is the leader (inferred")));
 }
