@@ -68,12 +68,18 @@ endif()
 set(quick_to_compile $<$<CONFIG:Release>:-O1>)
 set(quick_to_run -O3)
 set(fuzz_mutations 40000)  # that a test tries of each reader's seeds
+set(test_timeout 300)  # in seconds; it only ends a hung test
 # Sanitizers treble the time that optimising takes, so their builds optimise one step less, and draw fewer inputs.
 if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
   set(CMAKE_CXX_FLAGS_RELEASE "-O1")
   set(quick_to_compile -Og)
   set(quick_to_run -O1)  # GCC 12 crashes at -O3 on headers that were precompiled at -O1
   set(fuzz_mutations 4000)
+  set(test_timeout 1200)
+  add_link_options(-no-pie)  # otherwise, each start of ordeal relocates 150 MB of the sanitizers' tables
+  if(LLD)
+    add_link_options(-fuse-ld=lld)
+  endif()
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # which GCC then says of every empty optional
 endif()
 

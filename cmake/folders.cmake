@@ -92,7 +92,7 @@ endfunction()
 
 # ordeal_test(NAME SOURCES a_test.cc... [LINK lib...] [DEFINE MACRO=value...] [RUNS program...] [LABELS l...]
 # [TIMEOUT seconds] [OPTIMIZE]): a GoogleTest program; each of its tests becomes one ctest case. The programs that it RUNS
-# are built first. TIMEOUT only ends a hung test (default 300): it is no statement about speed. OPTIMIZE is for tests that
+# are built first. TIMEOUT only ends a hung test: it is no statement about speed. OPTIMIZE is for tests that
 # compute for longer than they compile.
 function(ordeal_test name)
   if(NOT ORDEAL_TESTS)
@@ -100,7 +100,7 @@ function(ordeal_test name)
   endif()
   cmake_parse_arguments(ARG "OPTIMIZE" "TIMEOUT" "SOURCES;LINK;DEFINE;RUNS;LABELS" ${ARGN})
   if(NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT 300)
+    set(ARG_TIMEOUT ${test_timeout})
   endif()
   add_executable(${name} ${ARG_SOURCES})
   target_link_libraries(${name} PRIVATE ${ARG_LINK} fmt::fmt GTest::gmock GTest::gtest_main)

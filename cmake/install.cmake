@@ -62,5 +62,5 @@ if(ORDEAL_TESTS)
   add_test(NAME Installation.WorksFromAnyFolder COMMAND ${CMAKE_CURRENT_LIST_DIR}/installed_test.sh cmake ${PROJECT_BINARY_DIR})
   add_test(NAME Installation.WorksFromThePackage COMMAND ${CMAKE_CURRENT_LIST_DIR}/installed_test.sh package ${PROJECT_BINARY_DIR})
   set_tests_properties(Installation.WorksFromAnyFolder Installation.WorksFromThePackage
-                       PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT 300)
+                       PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT ${test_timeout})
 endif()

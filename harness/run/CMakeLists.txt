@@ -37,5 +37,5 @@ ordeal_program(load-bench SOURCES load/load_bench.cc LINK harness_run harness_lo
 # The test makes four hosts itself, each with an sshd.
 if(ORDEAL_TESTS)
   add_test(NAME Hosts.RunNodesAndAreLeftAsTheyWere COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/agent/hosts_test.py $<TARGET_FILE:ordeal>)
-  set_tests_properties(Hosts.RunNodesAndAreLeftAsTheyWere PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600 LABELS cluster)
+  set_tests_properties(Hosts.RunNodesAndAreLeftAsTheyWere PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 1200 LABELS cluster COST 200)
 endif()

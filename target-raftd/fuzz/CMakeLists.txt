@@ -38,7 +38,7 @@ function(raftd_fuzz suite entry_point)
     ordeal_program(${name}_replay SOURCES ${entry_point} LINK raftd_replay ${ARG_LINK})
     add_test(NAME Fuzz.${suite}SurvivesItsSeedsAndTheirMutations
              COMMAND ${name}_replay ${fuzz_mutations} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
-    set_tests_properties(Fuzz.${suite}SurvivesItsSeedsAndTheirMutations PROPERTIES TIMEOUT 300)
+    set_tests_properties(Fuzz.${suite}SurvivesItsSeedsAndTheirMutations PROPERTIES TIMEOUT ${test_timeout})
   endif()
   if(TARGET raftd_fuzzed)
     add_executable(${name}_fuzz EXCLUDE_FROM_ALL ${entry_point})

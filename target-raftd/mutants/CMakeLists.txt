@@ -43,7 +43,7 @@ function(mutant_test mutant check)
   else()
     add_test(NAME ${name} COMMAND sh -c "echo skipped: this build lacks the simulator && exit 77")
   endif()
-  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT 300)
+  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT ${test_timeout})
 endfunction()
 
 # These patch only sources that compile quickly.
