@@ -21,8 +21,8 @@ constexpr std::size_t max_reported_files = 32;  // of each use
 constexpr std::size_t max_remembered_files = 1 << 16;
 
 // Interfaces of the kernel, and what language runtimes write on their own.
-constexpr std::array files_of_the_platform{"/proc/*",       "/sys/*",      "/dev/fd/*", "*__pycache__/*",
-                                           "*hsperfdata_*", "*/go-build*", "*.gcda",    "*.profraw"};
+constexpr std::array files_of_the_platform{"/proc/*",     "/sys/*", "/dev/fd/*", "*__pycache__/*", "*hsperfdata_*",
+                                           "*/go-build*", "*.gcda", "*.profraw", "*/tsan.rodata.*"};
 
 }  // namespace
 
