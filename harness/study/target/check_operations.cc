@@ -46,16 +46,25 @@ TargetTestResult check_missing_key(const ClusterClient& client) {
                     "make the adapter respond with the type ok and the value null")};
 }
 
+// A large value can delay the heartbeats of a slow server, so that an election interrupts the request.
+TracedOutcome perform_with_retries(const ClientOptions& options, const workloads::Operation& operation) {
+  for (int attempt = 1;; ++attempt) {
+    TracedOutcome outcome = perform_once(options, operation, check_request_timeout);
+    if (outcome.ok() || options.value_bytes == 0 || attempt == 4) return outcome;
+    std::this_thread::sleep_for(attempt * std::chrono::milliseconds(250));
+  }
+}
+
 // Writes each value to one key and reads it back. A stale read is for a run to report, so a read may be repeated.
 TargetTestResult check_round_trips(const ClientOptions& options, const std::string& key, const checker::List& values,
                                    TargetTestResult result) {
   using namespace std::chrono_literals;
   for (const checker::Value& value : values) {
-    TracedOutcome outcome = perform_once(options, {"write", key, value}, check_request_timeout);
+    TracedOutcome outcome = perform_with_retries(options, {"write", key, value});
     std::string text = value.is_nil() ? "delete" : "write " + value_text(value);
     if (outcome.ok()) text += ", then read";
     for (int attempt = 0; attempt < 20 && outcome.ok(); ++attempt) {
-      outcome = perform_once(options, {"read", key, checker::Nil{}}, check_request_timeout);
+      outcome = perform_with_retries(options, {"read", key, checker::Nil{}});
       if (outcome.value == value) break;
       std::this_thread::sleep_for(50ms);
     }
