@@ -31,6 +31,7 @@ class LeaderOnly : public OrdealRunsOnClusters {
                   "         node: {field: name, equals: \"${member.node}\"}}\n"
                   "  add: {http: \"http://${ip}:8100/members/${member.node}\"}\n"
                   "  remove: {http: \"http://${ip}:8100/members/${member.node}\", method: DELETE}\n"
+                  "disk: {ignore-outside: ['*/shared-*']}\n"  // it stands in for replication
                   "log_alarms: [\"panic:\"]\n");
   }
 
