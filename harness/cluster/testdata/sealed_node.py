@@ -5,6 +5,7 @@ its arguments and all requests, including the secrets.
 """
 
 import json
+import os
 import secrets
 import socketserver
 import ssl
@@ -40,7 +41,8 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
-        print(self.path, self.headers["Authorization"], body[:100], flush=True)
+        # One write, so that the lines of two threads do not mix.
+        os.write(1, f"{self.path} {self.headers['Authorization']} {body[:100]}\n".encode())
         status, text = self.respond(body)
         self.wfile.write(f"HTTP/1.1 {status} -\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
 
