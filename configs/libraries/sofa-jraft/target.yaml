@@ -14,6 +14,8 @@ command:
   - "--cluster=${nodes:{id}={ip}:7100}"
   - --http=${ip}:8100
   - --data=${data}
+# Otherwise RocksDB runs ldd, which may start a 32-bit program. That disables disk faults and deterministic mode.
+environment: {ROCKSDB_MUSL_LIBC: "false"}
 members: {start: before-add}  # Promotion fails unless the server is running.
 election-timeout: {usual: 1s, fast: 500ms}
 knobs:
