@@ -9,7 +9,7 @@ harness_library(run
     executor/executor.cc executor/fault_driver.cc executor/fault_driver_membership.cc executor/fault_steps.cc
     executor/outcome.cc executor/progress.cc executor/request_steps.cc executor/resource_watch.cc executor/scheduler.cc
     executor/service_probe.cc executor/state_oracle.cc executor/step_keys.cc executor/step_words.cc
-    executor/trigger_watch.cc
+    executor/point_source.cc executor/trigger_watch.cc
     load/cluster_recovery.cc load/run_adapter.cc
     machine/disk_probe.cc machine/machine_watch.cc
     process/failure.cc process/guarded_sandbox.cc process/interruption.cc process/outlive_readers.cc process/program.cc

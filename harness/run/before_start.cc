@@ -27,7 +27,7 @@ nemesis::NemesisSpec possible_faults(const script::Script& script) {
   for (const script::Step& step : script.steps) {
     if (const auto* inject = std::get_if<script::Inject>(&step.action)) {
       all.faults.push_back(nemesis::entry_of({.fault = inject->fault, .when = inject->when}, {}));
-    } else if (const auto* trigger = script::awaited<nemesis::Trigger>(step)) {
+    } else if (const auto* trigger = trigger_in(step)) {
       all.faults.push_back({.what = nemesis::PauseSpec(), .when = *trigger});  // a pause itself needs nothing
     }
   }
@@ -77,6 +77,17 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
   }
   setup.binaries.insert(setup.binaries.begin(), *other);
   return setup;
+}
+
+void require_points(const script::Script& script, bool is_simulated) {
+  const nemesis::NemesisSpec faults = possible_faults(script);
+  for (const auto& kind : words(nemesis::EventKind{})) {
+    if (!is_point(kind.value) || !waits_for(faults, kind.value)) continue;
+    if (!script.settings.hosts.empty())
+      throw ConfigError(fmt::format("the event `{}` works only on this machine; remove `hosts`", kind.name));
+    if (kind.value == nemesis::EventKind::thread && !is_simulated)
+      throw ConfigError("the event `thread` cannot be seen in real time; run this test with --deterministic");
+  }
 }
 
 void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, const std::string& file) {

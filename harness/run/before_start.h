@@ -23,4 +23,7 @@ void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, co
 // Tries out each mechanism. Throws SandboxError, which says what helps.
 void require_mechanisms(const Mechanisms& mechanisms);
 
+// Throws ConfigError if the script waits for points that such a run cannot see.
+void require_points(const script::Script& script, bool is_simulated);
+
 }  // namespace ordeal::harness

@@ -13,6 +13,7 @@
 
 #include "checker/pipeline/check_kind.h"
 #include "harness/record/directory/exchanges_file.h"
+#include "harness/record/directory/points_file.h"
 #include "harness/record/directory/test_files.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/run/before_start.h"
@@ -306,7 +307,8 @@ class SandboxedRun {
       .status = session_.observer(),
       .recorder = session_.recorder(),
       .log = [this](const std::string& line) { session_.say(line); },
-      .resources = [this](const nemesis::Node& node) { return session_.cluster().resources(node); }};
+      .resources = [this](const nemesis::Node& node) { return session_.cluster().resources(node); },
+      .save_points = [this](const std::vector<nemesis::Point>& points) { write_points(working_, points); }};
   std::optional<FaultDriver> faults_;
   std::optional<OnlineCheck> online_;
   std::unique_ptr<TrafficCapture> capture_;
@@ -350,6 +352,7 @@ EndedRun attempt_test(const Test& test, const RunOptions& options) {
   const Target& target = test.target.target;
   const bool simulates = test.clock.is_simulated;
   if (simulates) require_simulation_of(test.script);
+  require_points(test.script, simulates);
   const NodeSetup setup =
       setup_for(simulates ? without_unscheduled_faults(test.script) : test.script, target, test.build);
   if (plan.hosts.empty() && !simulates) require_mechanisms(setup.mechanisms);  // each host checks its own

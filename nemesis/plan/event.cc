@@ -17,6 +17,10 @@ const Words<EventKind>& words(EventKind) {
       {EventKind::received, "received", "A packet from a peer reaches a node; it is held until the fault is injected"},
       {EventKind::received_bytes, "received-bytes", "A node receives the given number of bytes from its peers"},
       {EventKind::condition, "that", "A condition on the nodes' status or metrics is true, such as Leader.term > 2"},
+      {EventKind::file_operation, "file-operation",
+       "A node is about to change a file, as in sync wal-#.log; it is held"},
+      {EventKind::message, "message", "A packet of the given size reaches a node, as in 48 bytes; it is held"},
+      {EventKind::thread, "thread", "A simulated thread is about to run, as in 2 after futex; it is held"},
   };
   return table;
 }
@@ -39,6 +43,7 @@ std::string to_string(const Event& event) {
   std::string text = fmt::format("{} {}", name_of(event.kind), event.count);
   if (event.kind == EventKind::line && event.count == 1) text = "line";
   if (!event.text.empty()) text += fmt::format(" \"{}\"", event.text);
+  if (!event.sender.empty()) text += " from " + event.sender;
   if (event.at != Place::any) text += " at " + place_of(event);
   return text;
 }

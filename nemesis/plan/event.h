@@ -27,11 +27,19 @@ enum class EventKind : std::uint8_t {
   sent,       // a node sends a packet with payload to a peer; held like that of `append`
   received,   // a node receives such a packet
   received_bytes,  // likewise, the packet that contains payload byte number `count`
+  // A node reaches the point with the name `text`, or any such point if that is empty (nemesis/inject/point.h).
+  file_operation,
+  message,
+  thread,
 };
+
+constexpr bool is_point(EventKind kind) {
+  return kind >= EventKind::file_operation;
+}
 
 constexpr bool is_packet_event(EventKind kind) {
   using enum EventKind;
-  return kind == append || kind == sent || kind == received || kind == received_bytes;
+  return kind == append || kind == sent || kind == received || kind == received_bytes || kind == message;
 }
 
 const Words<EventKind>& words(EventKind);
@@ -45,6 +53,7 @@ struct Event {
   Place at = Place::any;   // not for elected, acknowledged, append and condition
   std::string node{};      // for Place::named
   std::string text{};
+  std::string sender{};  // of a message; empty: any
   bool operator==(const Event&) const = default;
 };
 std::string place_of(const Event& event);   // "leader", "n2"

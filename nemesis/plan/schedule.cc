@@ -100,7 +100,8 @@ Schedule in_order(Schedule schedule) {
 
 bool needs(const NemesisSpec& spec, Mechanism mechanism) {
   const bool watched =
-      mechanism == Mechanism::disks && (waits_for(spec, EventKind::fsync) || waits_for(spec, EventKind::synced));
+      mechanism == Mechanism::disks && (waits_for(spec, EventKind::fsync) || waits_for(spec, EventKind::synced) ||
+                                        waits_for(spec, EventKind::file_operation));
   const auto awaits_packet = [&](const auto& kind) {
     return is_packet_event(kind.value) && waits_for(spec, kind.value);
   };

@@ -127,9 +127,24 @@ struct IsStopped {  // by SIGSTOP; /proc shows every traced process as stopped
   pid_t process;
 };
 
-using Request = std::variant<AddHost, SharePort, StartClock, Finish, AddRule, RemoveRules, CountDropped, CountPackets,
-                             OpenChannel, CloseChannel, Receive, TapPackets, QueuePackets, PacketVerdict, SendPacket,
-                             ForwardDiskCalls, AnswerDiskCall, SetClocks, ReadClocks, IsStopped>;
+struct Turn {
+  pid_t thread;
+  std::uint16_t host;     // 1 is n1
+  std::uint64_t ordinal;  // among the children of its process; 0 is the main thread
+  char call[32];          // in which it has waited
+};
+struct HoldTurns {  // sends a Turn whenever a thread of a node is about to run, and holds that thread
+  ChannelId channel;
+};
+struct ReleaseTurn {  // closing the channel releases all
+  ChannelId channel;
+  pid_t thread;
+};
+
+using Request =
+    std::variant<AddHost, SharePort, StartClock, Finish, AddRule, RemoveRules, CountDropped, CountPackets, OpenChannel,
+                 CloseChannel, Receive, TapPackets, QueuePackets, PacketVerdict, SendPacket, ForwardDiskCalls,
+                 AnswerDiskCall, SetClocks, ReadClocks, IsStopped, HoldTurns, ReleaseTurn>;
 
 inline constexpr int request_call = 0x0dea1;  // a system call that no kernel has; its argument points to a Request
 

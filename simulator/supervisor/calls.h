@@ -81,6 +81,9 @@ std::optional<Ip> route(const Machine& machine, Ip from, Address to);  // the ho
 // file_calls.cc: delays syncs, and lets the harness decide on calls that change files. nullopt: the call may proceed.
 std::optional<Outcome> intercept_disk_call(Machine& machine, Thread& thread);
 
+// guest_calls.cc: whether the thread, whose turn has come, must wait for a guest::ReleaseTurn.
+bool is_turn_held(Machine& machine, Thread& thread);
+
 // futex_calls.cc: wakes the waiters on shared futexes whose value has changed, such as the ID of a thread that ended.
 void wake_changed_futexes(Machine& machine, Process& process);
 

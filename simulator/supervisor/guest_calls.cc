@@ -62,7 +62,17 @@ struct GuestServer {
   void operator()(const guest::OpenChannel& request) {
     machine.channels.try_emplace(result = ++machine.channels_opened, thread.process.duplicate(request.event));
   }
-  void operator()(const guest::CloseChannel& request) { machine.channels.erase(request.channel); }
+  void operator()(const guest::CloseChannel& request) {
+    machine.channels.erase(request.channel);
+    if (machine.turn_holders.erase(request.channel) == 0) return;
+    for (const auto& [id, held] : machine.threads) (*this)(guest::ReleaseTurn{request.channel, id});
+  }
+
+  void operator()(const guest::HoldTurns& request) { machine.turn_holders.insert(request.channel); }
+  void operator()(const guest::ReleaseTurn& request) {
+    Thread* const held = machine.find_thread(request.thread);
+    if (held != nullptr && held->holders && held->holders->erase(request.channel) > 0) held->turn.set(Time(0));
+  }
 
   void operator()(const guest::Receive& request) {
     const std::optional<Channel::Message> message = machine.channels.at(request.channel).pop();
@@ -140,6 +150,23 @@ Outcome request_call(Machine& machine, Thread& thread) {
 }
 
 }  // namespace
+
+bool is_turn_held(Machine& machine, Thread& thread) {
+  if (thread.holders) {
+    if (thread.holders->empty()) thread.holders.reset();
+    return thread.holders.has_value();
+  }
+  const std::uint16_t host = thread.process.host->number;
+  // A file operation is a point of its own, and must follow its answer at once.
+  const bool uses_disk = thread.call && (thread.call->was_relayed || thread.call->syncs);
+  if (machine.turn_holders.empty() || host == 0 || uses_disk) return false;
+  guest::Turn turn{thread.id, host, thread.ordinal, {}};
+  (thread.call ? call_name(thread.number()) : "preemption").copy(turn.call, sizeof turn.call - 1);
+  const auto* bytes = reinterpret_cast<const std::uint8_t*>(&turn);
+  for (const guest::ChannelId channel : thread.holders.emplace(machine.turn_holders))
+    machine.channels.at(channel).push({bytes, bytes + sizeof turn}, machine.now());
+  return true;
+}
 
 CallRules guest_calls() {
   return {{guest::request_call, request_call, CallRule::silent}};

@@ -52,6 +52,7 @@ struct Machine {
   std::deque<Host> hosts;
   Sockets sockets;
   std::map<guest::ChannelId, Channel> channels;
+  std::set<guest::ChannelId> turn_holders;
   CodePatcher code;
   std::map<pid_t, std::unique_ptr<Process>> processes;
   std::map<pid_t, std::unique_ptr<Thread>> threads;

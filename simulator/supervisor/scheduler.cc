@@ -44,7 +44,7 @@ int Scheduler::run() {
 }
 
 void Scheduler::take_turn(Thread& thread) {
-  if (thread.process.is_stopped || thread.is_in_vfork) return;
+  if (thread.process.is_stopped || thread.is_in_vfork || is_turn_held(machine_, thread)) return;
   steps_left_ = steps_per_turn;
   thread.empty_polls = 0;
   if (thread.call && !continue_call(thread, /*is_step=*/false)) return;

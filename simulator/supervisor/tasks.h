@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 
 #include "simulator/guest/requests.h"
 #include "simulator/model/network.h"
@@ -142,8 +143,10 @@ struct Thread : Tracee {
   Process& process;
   const pid_t own_id = process.pid_namespace == 0 ? id : id_in_namespace("NSpid");
   RandomStream random;
+  const std::uint64_t ordinal = id == process.id ? 0 : process.children;
   Timer turn;
-  std::optional<OpenCall> call;  // nullopt: it is ready to run
+  std::optional<std::set<guest::ChannelId>> holders;  // of this turn, once it was announced (guest::HoldTurns)
+  std::optional<OpenCall> call;                       // nullopt: it is ready to run
   bool is_in_vfork = false, is_exiting = false, has_ended = false;
   int last_timer = -1;  // its descriptor
   int empty_polls = 0;  // in this turn

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/record/directory/coverage_environment.h"
+#include "harness/record/directory/points_file.h"
 #include "harness/record/directory/simulation_file.h"
 #include "harness/record/directory/sparse_file.h"
 #include "harness/record/history/open_sink.h"
@@ -46,13 +47,21 @@ void pack_history(const RunDirectory& folder) {
 }
 
 void leave_results(const RunDirectory& folder) {
-  const std::set<fs::path> left{folder.plan(),        folder.target(),
-                                folder.schedule(),    folder.scenario(),
-                                folder.test(),        folder.results(),
-                                folder.experiments(), folder.path() / simulation_file,
-                                folder.causality(),   folder.path() / "replays.json",
-                                folder.shrunk_plan(), folder.shrunk_scenario(),
-                                folder.regression(),  folder.path() / coverage_directory};
+  const std::set<fs::path> left{folder.plan(),
+                                folder.target(),
+                                folder.schedule(),
+                                folder.scenario(),
+                                folder.test(),
+                                folder.results(),
+                                folder.experiments(),
+                                folder.path() / simulation_file,
+                                folder.causality(),
+                                folder.path() / "replays.json",
+                                folder.shrunk_plan(),
+                                folder.shrunk_scenario(),
+                                folder.regression(),
+                                folder.path() / coverage_directory,
+                                folder.path() / points_file};
   std::vector<fs::path> others;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder.path())) {
     if (!left.contains(entry.path())) others.push_back(entry.path());

@@ -85,7 +85,7 @@ struct ClusterClients::StepClients {
 
   template <typename Result>
   std::future<Result> spawn(boost::asio::awaitable<Result> work_item) {
-    if (!thread.joinable()) thread = std::jthread([this] { io.run(); });
+    std::call_once(started, [this] { thread = std::jthread([this] { io.run(); }); });
     return boost::asio::co_spawn(io, std::move(work_item), boost::asio::use_future);
   }
 
@@ -95,6 +95,7 @@ struct ClusterClients::StepClients {
   boost::asio::io_context io{1};
   std::map<ConnectionKey, std::shared_ptr<Connection>> connections;  // used only by the loop's thread
   std::uint64_t calls = 0;                                           // likewise
+  std::once_flag started;
   std::jthread thread;  // starts with the first call, and ends after `work`
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{io.get_executor()};
 };
@@ -173,15 +174,17 @@ std::future<BulkCounts> ClusterClients::send_bulk(const script::Bulk& bulk, std:
   return bulk_->send(bulk, options_for(typical_call(bulk)), std::move(stop));
 }
 
-std::future<checker::Event> ClusterClients::send(const script::Call& call) {
+std::function<std::future<checker::Event>()> ClusterClients::prepare(const script::Call& call) {
   if (const nemesis::Nodes nodes = leaders(); call.f == "read" && !nodes.empty() && !nodes.contains(call.at)) {
     script::Call moved = call;
     moved.at = *nodes.begin();
-    return send(moved);
+    return prepare(moved);
   }
   const ClientOptions options = options_for(call);
   if (call.recorded) keys_.insert(call.key);
-  return steps_->spawn(call.recorded ? steps_->recorded(call, options) : steps_->unrecorded(call, options));
+  return [this, call, options] {
+    return steps_->spawn(call.recorded ? steps_->recorded(call, options) : steps_->unrecorded(call, options));
+  };
 }
 
 std::future<KeyReading> ClusterClients::read(const nemesis::Node& node, const std::string& key) {

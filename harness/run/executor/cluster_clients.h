@@ -22,7 +22,8 @@ class ClusterClients final : public Clients {
   ClusterClients(const script::Script& script, ClusterSession& session);  // the session must outlive it
   ~ClusterClients() override;                                             // waits for open operations
 
-  std::future<checker::Event> send(const script::Call& call) override;
+  std::future<checker::Event> send(const script::Call& call) override { return prepare(call)(); }
+  std::function<std::future<checker::Event>()> prepare(const script::Call& call) override;
   std::future<BulkCounts> send_bulk(const script::Bulk& bulk, std::stop_token stop) override;
   bool switch_load(bool on) override;
   void expect_progress(const nemesis::Nodes& nodes) override;

@@ -21,6 +21,7 @@
 #include "harness/spec/script/script.h"
 #include "nemesis/inject/control.h"
 #include "nemesis/inject/injector.h"
+#include "nemesis/inject/point.h"
 
 namespace ordeal::harness {
 
@@ -34,6 +35,7 @@ struct Environment {
   Recorder& recorder;
   std::function<void(const std::string&)> log = [](const std::string&) {};  // any thread
   std::function<ResourceUsage(const nemesis::Node&)> resources{};
+  std::function<void(const std::vector<nemesis::Point>&)> save_points = [](const auto&) {};  // as in points_file.h
 };
 
 struct BulkCounts {
@@ -59,7 +61,11 @@ class Clients {
   virtual ~Clients() = default;
   // The call names its nodes as n1, n2, ... The completion arrives within the time that Client::invoke guarantees.
   virtual std::future<checker::Event> send(const script::Call& call) = 0;
-  // Likewise. No request starts after a stop was requested, and the result arrives when the last one has completed.
+  // Returns a function that sends the call. Any thread may call it, once.
+  virtual std::function<std::future<checker::Event>()> prepare(const script::Call& call) {
+    return [this, call] { return send(call); };
+  }
+  // Like send(). No request starts after a stop was requested, and the result arrives when the last one has completed.
   virtual std::future<BulkCounts> send_bulk(const script::Bulk& bulk, std::stop_token stop) = 0;
   // Pauses or resumes the background load. False: operations from before the pause are still open.
   virtual bool switch_load(bool on) = 0;

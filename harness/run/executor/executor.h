@@ -96,7 +96,8 @@ class Executor {
   StepOutcome execute(const script::SwitchLoad& load);
   StepOutcome execute(const script::ChangeMember& change);
   StepOutcome execute(const script::TransferLeadership& step);
-  std::future<checker::Event> send(script::Call call) const;
+  script::Call resolved(script::Call call) const;
+  std::future<checker::Event> send(const script::Call& call) const { return clients_.send(resolved(call)); }
   nemesis::Reconfiguration::Progress reconfigure(const script::ChangeMember& change, Duration within);
   Observation observe(const script::SameMembers& among) const;
 

@@ -24,6 +24,7 @@ bool names_targets(const script::Inject& step) {
 
 // A fault's own settings, such as "isolate-one", would be untrue of a step that names its targets.
 std::string label_of(const script::Inject& step) {
+  if (step.is_stall) return "stall";
   return names_targets(step) ? nemesis::kind_of(step.fault) : nemesis::to_string(step.fault);
 }
 
@@ -101,6 +102,7 @@ FaultDriver::~FaultDriver() {
   abort();
   const std::lock_guard lock(acting_);
   armed_.clear();
+  stalls_.clear();
 }
 
 FaultId FaultDriver::add(script::Inject step, const Bindings& bindings) {
@@ -145,10 +147,16 @@ FaultId FaultDriver::schedule(const std::vector<script::Inject>& steps, const Bi
   return last + 1 - steps.size();
 }
 
-FaultId FaultDriver::watch(const nemesis::Trigger& trigger, const Bindings& bindings) {
+FaultId FaultDriver::watch(const nemesis::Trigger& trigger, const Bindings& bindings, nemesis::Hold waiting) {
   const std::lock_guard lock(acting_);
   const FaultId id = add({.fault = {}}, bindings);
-  arm({{id}, now(), now(), trigger, std::make_shared<const Bindings>(bindings), /*only_watches=*/true});
+  arm({{id},
+       now(),
+       now(),
+       trigger,
+       std::make_shared<const Bindings>(bindings),
+       /*only_watches=*/true,
+       std::move(waiting)});
   task_->wake();
   return id;
 }
@@ -165,7 +173,8 @@ FaultDriver::Time FaultDriver::advance() {
     start_next_group();
   }
   Time next = std::min({next_start(), next_heal(), environment_.injector.act()});
-  for (const Group& group : armed_) next = std::min({next, group.due, now() + trigger_poll_interval});
+  for (const Group& group : armed_)
+    next = std::min({next, group.due, has_only_points(*group.trigger) ? next : now() + trigger_poll_interval});
   return next;
 }
 
@@ -198,7 +207,7 @@ void FaultDriver::arm(Group group) {
                              .wake = [this] { task_->wake(); },
                              .is_cut = std::bind_front(&FaultDriver::is_cut, this),
                              .needs_leader = std::ranges::any_of(group.faults, chooses_targets)};
-  group.watch = std::make_unique<TriggerWatch>(*group.trigger, group.faults.front(), context);
+  group.watch = std::make_shared<TriggerWatch>(*group.trigger, group.faults.front(), context);
   group.due = group.start + group.trigger->within;
   for (const FaultId id : group.only_watches ? std::vector<FaultId>() : group.faults) {
     environment_.log(
@@ -219,6 +228,7 @@ bool FaultDriver::is_cut(const nemesis::Node& sender, const nemesis::Node& recei
 bool FaultDriver::poll(Group& group) {
   const std::optional<SeenEvent>& event = group.watch->poll();
   if (event && !std::exchange(group.triggered, true)) group.due = now() + group.trigger->hold;
+  if (event) group.waiting.reset();
   if (now() < group.due) return false;
   for (const FaultId id : group.faults) {
     FaultState fault = state(id);
@@ -244,6 +254,9 @@ void FaultDriver::fire(Group& group, const SeenEvent& event) {
   }
   const auto node = event.node.empty() ? std::nullopt : std::optional(event.node);
   group.start = now();
+  for (const FaultId id : group.faults) {
+    if (state(id).step.is_stall) stalls_[id] = group.watch;
+  }
   inject_together(group, node);
   for (const FaultId id : group.faults) inject_one(id, choose_targets(id, node), now(), environment_.recorder.now());
 }
@@ -275,7 +288,9 @@ void FaultDriver::inject_together(Group& group, const std::optional<nemesis::Nod
   };
   // Pausing a node would release the sync at which the faults are meant to take effect.
   const auto last = group.trigger ? std::optional(group.trigger->events.back().kind) : std::nullopt;
-  last == nemesis::EventKind::fsync || last == nemesis::EventKind::synced ? inject_all({}) : freeze(inject_all);
+  const bool is_held =
+      last == nemesis::EventKind::fsync || last == nemesis::EventKind::synced || (last && is_point(*last));
+  is_held ? inject_all({}) : freeze(inject_all);
 }
 
 void FaultDriver::inject_one(FaultId id, const nemesis::Aim& aim, Time start, std::chrono::nanoseconds began) {
@@ -287,13 +302,17 @@ void FaultDriver::inject_one(FaultId id, const nemesis::Aim& aim, Time start, st
   fault.aim = aim;
   fault.injected_at = now();
   if (fault.step.duration) fault.heal_at = start + *fault.step.duration;
-  record(fault, Phase::active, environment_.injector.inject(id, fault.step.fault, aim), began);
+  record(fault, Phase::active,
+         stalls_.contains(id) ? nemesis::Evidence{.effect = true}
+                              : environment_.injector.inject(id, fault.step.fault, aim),
+         began);
 }
 
 void FaultDriver::heal_one(FaultId id) {
   const std::chrono::nanoseconds began = environment_.recorder.now();
   const FaultState fault = state(id);
-  record(fault, Phase::healed, environment_.injector.heal(id), began);
+  record(fault, Phase::healed,
+         stalls_.erase(id) > 0 ? nemesis::Evidence{.effect = true} : environment_.injector.heal(id), began);
   if (fault.aim.grudge.empty() && fault.aim.links.empty()) return;
   tcp_backoff_ends_ = std::max(tcp_backoff_ends_.load(), now() + std::min(now() - fault.injected_at, max_tcp_backoff));
 }

@@ -14,6 +14,7 @@
 #include <deque>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -56,8 +57,9 @@ class FaultDriver {
   // Schedules faults that have a time or a trigger. Their ids are consecutive; returns the first. A trigger without a
   // time is armed before this returns. If the earliest time has passed, all of them are delayed by that much.
   FaultId schedule(const std::vector<script::Inject>& steps, const Bindings& bindings);
-  // Arms a trigger without a fault. Its state becomes `healed` if it occurs, and otherwise `skipped`.
-  FaultId watch(const nemesis::Trigger& trigger, const Bindings& bindings);
+  // Arms a trigger without a fault. Its state becomes `healed` if it occurs, and otherwise `skipped`. It releases
+  // `waiting` at the last event, or when it gives up.
+  FaultId watch(const nemesis::Trigger& trigger, const Bindings& bindings, nemesis::Hold waiting = {});
   // Heals an active fault or cancels a scheduled one. Returns the evidence of its whole duration.
   nemesis::Evidence heal(FaultId id);
   // Cancels all scheduled faults, heals the selected ones, and waits until their effects are undone. Returns what is
@@ -97,7 +99,8 @@ class FaultDriver {
     std::optional<nemesis::Trigger> trigger;
     std::shared_ptr<const Bindings> bindings;
     bool only_watches = false;
-    std::unique_ptr<TriggerWatch> watch{};
+    nemesis::Hold waiting{};
+    std::shared_ptr<TriggerWatch> watch{};
     bool triggered = false;
   };
 
@@ -129,10 +132,11 @@ class FaultDriver {
   std::vector<FaultState> faults_;
   std::set<std::pair<Time, FaultId>> active_;  // by `heal_at`; changed only under `acting_` too
 
-  std::mutex acting_;  // guards the injector, the roster and the next three; locked before `states_`
+  std::mutex acting_;  // guards the injector, the roster and the next four; locked before `states_`
   const std::unique_ptr<nemesis::PacketWatch> packets_ = environment_.cluster.make_packet_watch();
   std::deque<Group> scheduled_;  // by `start`
   std::list<Group> armed_;
+  std::map<FaultId, std::shared_ptr<TriggerWatch>> stalls_;  // each holds its point
 
   const std::unique_ptr<Scheduler::Task> task_;
 };

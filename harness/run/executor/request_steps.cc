@@ -22,10 +22,10 @@ constexpr std::chrono::milliseconds successor_timeout = 5s;  // after a transfer
 
 }  // namespace
 
-std::future<checker::Event> Executor::send(script::Call call) const {
+script::Call Executor::resolved(script::Call call) const {
   call.at = node(call.at);
   for (std::string& name : call.retry_at) name = node(name);
-  return clients_.send(call);
+  return call;
 }
 
 StepOutcome Executor::execute(const script::Invoke& invoke) {
@@ -56,8 +56,17 @@ StepOutcome Executor::execute(const script::Invoke& invoke) {
 
 StepOutcome Executor::execute(const script::Send& request) {
   assert(!requests_.contains(request.name));
-  requests_.emplace(request.name, send(request.call));
-  return passed("");
+  if (!request.when) {
+    requests_.emplace(request.name, send(request.call));
+    return passed("");
+  }
+  const auto sending =
+      std::make_shared<std::packaged_task<std::future<checker::Event>()>>(clients_.prepare(resolved(request.call)));
+  requests_.emplace(request.name, std::async(std::launch::deferred,
+                                             [sent = sending->get_future()]() mutable { return sent.get().get(); }));
+  const script::Step step{request};
+  faults_.watch(*request.when, bindings_for({&step, 1}), nemesis::hold_until_released([sending] { (*sending)(); }));
+  return passed("scheduled");
 }
 
 StepOutcome Executor::execute(const script::Receive& receive) {

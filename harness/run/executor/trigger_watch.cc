@@ -5,71 +5,14 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
-#include <mutex>
 #include <utility>
 #include <vector>
 
 #include "harness/record/logs/log_tail.h"
+#include "harness/run/executor/event_source.h"
 #include "harness/run/executor/progress.h"
 
 namespace ordeal::harness {
-
-// Watches for one event from its construction on. Its destruction releases what it holds.
-class EventSource {
- public:
-  EventSource(const nemesis::Event& event, std::uint64_t id, const WatchContext& context)
-      : event_(event), id_(id), context_(context), cluster_(context.environment.cluster) {}
-  virtual ~EventSource() = default;
-
-  virtual void begin() {}
-  virtual void poll() {}
-
-  std::optional<SeenEvent> seen() const {
-    const std::lock_guard lock(mutex_);
-    return seen_;
-  }
-
- protected:
-  // Any thread. Only the first report counts.
-  void report(const nemesis::Node& node, const std::string& detail = "") {
-    const std::lock_guard lock(mutex_);
-    if (!seen_) seen_ = SeenEvent{.node = node, .at = context_.environment.recorder.now(), .detail = detail};
-    context_.wake();
-  }
-
-  // The nodes at which the event counts, as far as the leader is known.
-  nemesis::Nodes places() const {
-    if (event_.at == nemesis::Place::named) return {context_.bindings.nodes.at(event_.node)};
-    const std::vector<nemesis::Node> nodes = cluster_.nodes();
-    nemesis::Nodes all(nodes.begin(), nodes.end());
-    const nemesis::Place at = event_.kind == nemesis::EventKind::append ? nemesis::Place::leader : event_.at;
-    if (at == nemesis::Place::any) return all;
-    const std::optional<nemesis::Node> leader = cluster_.leader();
-    if (!leader) return {};
-    if (at == nemesis::Place::leader) return {*leader};
-    all.erase(*leader);
-    return all;
-  }
-
-  // A spare node may join while the event is awaited.
-  nemesis::Nodes members_and_spares() const {
-    const std::vector<nemesis::Node> members = cluster_.nodes();
-    nemesis::Nodes all(members.begin(), members.end());
-    for (const auto& [name, node] : context_.bindings.nodes) {
-      if (node != nemesis::clients_name) all.insert(node);
-    }
-    return all;
-  }
-
-  const nemesis::Event& event_;
-  const std::uint64_t id_;
-  const WatchContext& context_;
-  nemesis::Cluster& cluster_;
-
- private:
-  mutable std::mutex mutex_;
-  std::optional<SeenEvent> seen_;  // guarded by mutex_
-};
 
 namespace {
 
@@ -182,7 +125,6 @@ struct PacketSource final : EventSource {
 
   // The leader and the partitions may have changed.
   void poll() override {
-    constexpr std::uint64_t max_nodes = 1000;
     if (nemesis::Nodes current = places(); !current.empty()) counted = std::move(current);
     std::uint64_t id = id_ * max_nodes;
     for (const nemesis::Node& node : all) {
@@ -238,17 +180,26 @@ std::unique_ptr<EventSource> make_source(const nemesis::Event& event, std::uint6
     case received:
     case received_bytes:
       return std::make_unique<PacketSource>(event, id, context);
+    case file_operation:
+    case message:
+    case thread:
+      return make_point_source(event, id, context);
   }
   return nullptr;
 }
 
 }  // namespace
 
+bool has_only_points(const nemesis::Trigger& trigger) {
+  return std::ranges::all_of(trigger.events, nemesis::is_point, &nemesis::Event::kind);
+}
+
 TriggerWatch::TriggerWatch(nemesis::Trigger trigger, std::uint64_t id, WatchContext context)
     : trigger_(std::move(trigger)),
       id_(id),
       context_(std::move(context)),
-      observes_leader_(context_.needs_leader || std::ranges::any_of(trigger_.events, depends_on_leader)),
+      observes_leader_(!has_only_points(trigger_) &&
+                       (context_.needs_leader || std::ranges::any_of(trigger_.events, depends_on_leader))),
       source_(watch_next_event()) {
   if (observes_leader_) context_.environment.cluster.observe_leader_closely(true);
 }

@@ -34,6 +34,9 @@ struct WatchContext {
   bool needs_leader = true;  // the fault's targets may depend on the leader
 };
 
+// Such a trigger needs no polling. So a simulation takes the same course up to the point, whichever fault waits there.
+bool has_only_points(const nemesis::Trigger& trigger);
+
 class EventSource;
 
 class TriggerWatch {

@@ -22,12 +22,12 @@ bool has_file(EventKind kind) {
 }
 
 bool has_place(EventKind kind) {
-  return kind == EventKind::line || kind == EventKind::behind || has_file(kind) ||
+  return kind == EventKind::line || kind == EventKind::behind || has_file(kind) || is_point(kind) ||
          (is_packet_event(kind) && kind != EventKind::append);
 }
 
 bool has_count(EventKind kind) {
-  return kind != EventKind::line && kind != EventKind::condition;
+  return kind != EventKind::line && kind != EventKind::condition && !is_point(kind);
 }
 
 std::int64_t event_count_of(const Setting& setting, EventKind kind) {
@@ -53,15 +53,20 @@ void describe_event(Keys& keys, nemesis::Event& event, std::optional<int> nodes)
     event.kind = kind.value;
     if (has_count(kind.value)) {
       event.count = event_count_of(*given, kind.value);
-    } else if (kind.value != EventKind::line || !is_the_word(*given, "")) {
+    } else if (kind.value == EventKind::condition || !is_the_word(*given, "")) {
       event.text = event_text_of(*given, kind.value, nodes);
     }
   }
   keys.reject_map_if(!is_known, "no event is specified; add one, such as {elected: 1} (see `ordeal list faults`)");
-  const bool is_line = event.kind == EventKind::line;
-  keys.add("count", event.count, an_integer(1, most_events), "For `line`: number of lines to wait for",
-           {.applies = is_line, .hidden = event.count <= 1});
-  keys.reject_key_if(!is_line, "applies only to the line event; remove it");
+  const bool is_named = event.kind == EventKind::line || is_point(event.kind);
+  keys.add("count", event.count, an_integer(1, most_events),
+           "For `line`, `file-operation`, `message` and `thread`: number of occurrences to wait for",
+           {.applies = is_named, .hidden = event.count <= 1});
+  keys.reject_key_if(!is_named, "applies only to the line event and to file-operation, message and thread; remove it");
+  const bool has_sender = event.kind == EventKind::message && !nodes;
+  keys.add("from", event.sender, a_string(), "For `message` in a scenario: the node that sent it",
+           {.applies = has_sender, .hidden = event.sender.empty()});
+  keys.reject_key_if(!has_sender, "applies only to the message event in a scenario; remove it");
   const Given at =
       keys.add("at", text, "Node or role at which the event happens", {.hidden = event.at == nemesis::Place::any});
   keys.show(nemesis::place_of(event));

@@ -66,7 +66,7 @@ TEST(ScheduleFile, RefusesWhatWasNotWrittenSo) {
        "s.jsonl:1: target: unknown key; choose from id, at, lasting, f, draw, strikes"},
       {R"({"id":1,"at":5,"lasting":2,"f":"transfer","draw":9,"when":[{"event":"dusk","count":1,"at":"any","text":""}],"hold":0,"within":5})",
        "s.jsonl:1: when[0].event: unknown event \"dusk\"; choose from elected, acknowledged, line, behind, fsync, "
-       "synced, append, sent, received, received-bytes, that"},
+       "synced, append, sent, received, received-bytes, that, file-operation, message, thread"},
       {R"({"id":1,"at":5,"lasting":2,"f":"transfer","draw":9,"when":[],"hold":0,"within":5})",
        "s.jsonl:1: when: the list must not be empty; use a list such as [{\"event\":\"elected\",...}]"},
       {R"({"id":1,"at":5,"lasting":2,"f":"transfer","draw":9,"when":[{"event":"line","count":1,"at":"any","text":"x","on":1}],"hold":0,"within":5})",

@@ -172,9 +172,10 @@ std::string why_step_unsupported(const Step& step, const Target& target) {
   if (!why.empty()) return fmt::format("the target file defines no {}, which line {} needs", why, step.line);
   if (const auto* inject = std::get_if<Inject>(&step.action)) {
     why = why_unsupported(nemesis::entry_of({.fault = inject->fault, .when = inject->when}, {}), target);
-  } else if (const auto* trigger = awaited<nemesis::Trigger>(step)) {
+  } else if (const nemesis::Trigger* trigger = trigger_in(step)) {
     why = why_unsupported(*trigger, target);
-  } else if (const Call* call = call_in(step)) {
+  }
+  if (const Call* call = call_in(step); call != nullptr && why.empty()) {
     why = why_not_able(target.client, request_name(call->f, call->value), call->read_modes.front());
     if (why.empty() && call->bytes > 0) why = why_cannot_pad(target.client);
     if (!why.empty()) why = fmt::format("the {} client {}", target.name, why);

@@ -54,7 +54,7 @@ void describe_fault_targets(Keys& keys, Inject& inject, std::string_view kind) {
       inject.fault);
   keys.add("nodes", inject.nodes, a_name_list(),
            "Nodes to inject the fault into, or a target such as `target: leader`; for `transfer`, the new leader",
-           {.needed = has_selector && !is_chosen, .shorthand = has_short_form(inject.fault)});
+           {.needed = has_selector && !is_chosen, .shorthand = has_short_form(inject.fault) && !inject.is_stall});
 }
 
 }  // namespace
@@ -67,6 +67,7 @@ nemesis::Packets constant_delay(Duration by, bool reorder) {
 }
 
 std::string fault_step_kind(const Inject& inject) {
+  if (inject.is_stall) return "stall";
   if (inject.links && inject.fault == nemesis::Fault(nemesis::Partition()))
     return inject.links->both_ways ? "cut" : "drop";
   const auto* packets = std::get_if<nemesis::Packets>(&inject.fault);
@@ -110,6 +111,8 @@ void describe_fault(Keys& keys, Inject& inject, std::string_view kind, const Pla
              "In generated files: what the fault affected in an earlier run");
   }
   if (!keys.is_reading()) return;
+  keys.reject_map_if(inject.is_stall && !(inject.when && is_point(inject.when->events.back().kind)),
+                     "needs a point to hold; add `when` with file-operation, message or thread");
   keys.reject_map_if(kind == "transfer" && (inject.aim ? inject.aim->nodes.size() : inject.nodes.size()) > 1,
                      "a transfer has one new leader; specify one node");
   const nemesis::FaultSpec entry = nemesis::entry_of({.fault = inject.fault, .when = inject.when}, {});

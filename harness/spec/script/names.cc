@@ -40,6 +40,7 @@ struct NameCollector {
       Mentioned mentioned = mentioned_in(event);
       mentioned.nodes.erase(std::string(current_leader_name));
       if (event.at == nemesis::Place::named) use_node(event.node);
+      if (!event.sender.empty()) use_node(event.sender);
       add(mentioned);
     }
   }
@@ -80,6 +81,7 @@ struct NameCollector {
   void add(const Invoke& invoke) { add(invoke.call); }
   void add(const Send& send) {
     add(send.call);
+    if (send.when) add(*send.when);
     names.defines.push_back({request, send.name});
   }
   void add(const Receive& receive) { end(request, {receive.name}); }

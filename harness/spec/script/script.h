@@ -50,7 +50,8 @@ struct Inject {
   std::optional<nemesis::Trigger> when{};  // awaited from `at`, or else from this step
   // The fault heals by itself after this time. The step waits for that, unless the fault is named or scheduled.
   std::optional<Duration> duration{};
-  std::string during{};  // the activity that the fault interrupts; only recorded
+  std::string during{};   // the activity that the fault interrupts; only recorded
+  bool is_stall = false;  // the fault is a pause of only what has reached the point in `when`
 
   bool is_scheduled() const { return at || when; }
   bool operator==(const Inject&) const = default;
@@ -166,6 +167,7 @@ struct Invoke {  // sends the call and waits for the response
 struct Send {
   std::string name;
   Call call;
+  std::optional<nemesis::Trigger> when{};  // delays the request until the event or its timeout; the script continues
   bool operator==(const Send&) const = default;
 };
 struct Receive {  // waits for the response to a Send
@@ -301,6 +303,13 @@ template <typename What>
 const What* awaited(const Step& step) {
   const auto* await = std::get_if<Await>(&step.action);
   return await == nullptr ? nullptr : std::get_if<What>(&await->what);
+}
+
+// The events that a step waits for, in the foreground or not; nullptr: none.
+inline const nemesis::Trigger* trigger_in(const Step& step) {
+  if (const auto* inject = std::get_if<Inject>(&step.action); inject != nullptr && inject->when) return &*inject->when;
+  const auto* send = std::get_if<Send>(&step.action);
+  return send != nullptr && send->when ? &*send->when : awaited<nemesis::Trigger>(step);
 }
 
 }  // namespace ordeal::harness::script

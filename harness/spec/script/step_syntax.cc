@@ -254,6 +254,7 @@ struct StepKeys {
     keys.add("as", send.name, a_string(), "Name by which a later step waits for the request; `send` only",
              {.required = true});
     describe_call(keys, send.call, send.name, script);
+    describe_trigger(keys, send.when, std::nullopt);
     keys.reject_map_if(keys.is_reading() && send.call.read_modes.front() == "local",
                        "local reads are not recorded in the history and cannot be used with send; use invoke");
   }
@@ -386,6 +387,8 @@ std::vector<StepSyntax> make_step_syntaxes() {
   add("drop", Inject{nemesis::Partition()}, "Drop packets in one direction");
   add("cut", Inject{nemesis::Partition()}, "Drop packets in both directions");
   add("delay", Inject{nemesis::Packets()}, "Delay packets in one direction");
+  add("stall", Inject{.fault = nemesis::Pause(), .is_stall = true},
+      "Hold one file operation, connection or thread at a [point](../guides/sweeps.md#points)");
   add("heal", Heal(), "Heal the named [faults](#faults), or `all` of them");
   add("start", Heal{Heal::Kind::start}, "Restart killed or stopped nodes");
   add("resume", Heal{Heal::Kind::resume}, "Resume paused nodes");

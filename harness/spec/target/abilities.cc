@@ -134,7 +134,9 @@ std::string why_unsupported_size(int nodes, int spares, const Target& target) {
 
 std::string_view missing_for(nemesis::EventKind event, const Target& target) {
   using nemesis::EventKind;
-  if ((event == EventKind::fsync || event == EventKind::synced) && target.is_volatile) return "storage: disk";
+  if ((event == EventKind::fsync || event == EventKind::synced || event == EventKind::file_operation) &&
+      target.is_volatile)
+    return "storage: disk";
   if (event == EventKind::behind && target.status_path.empty()) return "status";
   return event == EventKind::append && !target.peer_port ? "peer-port" : "";
 }

@@ -123,10 +123,12 @@ std::string plain_state(const nemesis::Trigger& trigger) {
         event.kind,
         {"a new leader is elected", "a write is acknowledged", "{0} logs a line{2}", "{0} is {1} entries behind",
          "{0} is about to sync a file{2}", "{0} has synced a file{2}", "the leader sends a packet to a peer", "{3}",
-         "{0} sends a packet to a peer", "{0} receives a packet from a peer", "{0} receives byte {1} from its peers"});
+         "{0} sends a packet to a peer", "{0} receives a packet from a peer", "{0} receives byte {1} from its peers",
+         "{0} is about to execute a file operation{2}", "{0} receives a packet{2}", "{0} is about to run a thread{2}"});
     const std::string node = event.node + phrase_for(event.at, {"a node", "the leader", "a follower", ""});
     events.push_back(fmt::format(fmt::runtime(phrase), node, event.count,
                                  event.text.empty() ? "" : " matching \"" + event.text + "\"", event.text));
+    if (!event.sender.empty()) events.back() += " from " + event.sender;
     if (event.count > 1 && event.kind != behind && event.kind != received_bytes)
       events.back() += fmt::format(" (occurrence {})", event.count);
   }
@@ -137,7 +139,8 @@ std::string plain_state(const nemesis::Trigger& trigger) {
 std::string plain_action(const script::Inject& inject) {
   std::string text = inject.at ? fmt::format("At {}: ", duration_text(*inject.at)) : "";
   if (inject.when) text += fmt::format("As soon as {}: ", plain_state(*inject.when));
-  text += std::visit([&](const auto& fault) { return plain_fault(fault, inject); }, inject.fault);
+  text += inject.is_stall ? "Hold it there, while the rest of the node runs"
+                          : std::visit([&](const auto& fault) { return plain_fault(fault, inject); }, inject.fault);
   if (!inject.name.empty()) text += fmt::format(" (fault \"{}\")", inject.name);
   if (!inject.duration) return text;
   const std::string kind = nemesis::kind_of(inject.fault);
@@ -216,7 +219,9 @@ std::string plain_action(const script::Invoke& invoke) {
   return plain_request(invoke.call);
 }
 std::string plain_action(const script::Send& send) {
-  return fmt::format("{}, without waiting for the response (request {})", plain_request(send.call), send.name);
+  return fmt::format("{}{}, without waiting for the response (request {})",
+                     send.when ? "As soon as " + plain_state(*send.when) + ": " : "", plain_request(send.call),
+                     send.name);
 }
 std::string plain_action(const script::Receive& receive) {
   return "Wait for the response to request " + receive.name;

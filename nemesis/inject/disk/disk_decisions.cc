@@ -170,6 +170,7 @@ CallOutcome NodeDisk::State::decide_name(pid_t thread, const seccomp_data& call)
       log.before_rename(paths->from, paths->path, paths->exchange);
       break;
     case CallKind::remove:
+      if (const int error = error_for(DiskCall::unlink)) return {.error = error};
       log.before_remove(paths->path);
       break;
     default:

@@ -124,6 +124,7 @@ void NodeDisk::watch_syncs(std::uint64_t id, SyncWatch watch, std::function<void
 void NodeDisk::unwatch(std::uint64_t id) {
   const std::lock_guard lock(state_->mutex);
   state_->watches.erase(id);
+  state_->listeners.erase(id);
   state_->wake.notify_all();
 }
 

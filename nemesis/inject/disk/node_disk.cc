@@ -38,7 +38,7 @@ int NodeDisk::begin_life(CallListener::Handlers others) {
   life->in_memory = statfs(state_->log.folder().c_str(), &file_system) == 0 && file_system.f_type == TMPFS_MAGIC;
   // The state owns the life until end_life() has stopped the listener.
   others.disk_call = [state = state_.get(), weak = std::weak_ptr(life)](const seccomp_notif& call) {
-    state->handle(weak.lock(), call);
+    state->receive(weak.lock(), call);
   };
   const std::lock_guard lock(state_->mutex);
   life->listener.emplace(std::move(others));
@@ -58,8 +58,8 @@ void NodeDisk::State::end_life() {
   old->listener->stop();
 }
 
-void NodeDisk::State::handle(const std::shared_ptr<NodeLife>& of, const seccomp_notif& call) {
-  std::unique_lock lock(mutex);
+void NodeDisk::State::handle(std::unique_lock<std::mutex>& lock, const std::shared_ptr<NodeLife>& of,
+                             const seccomp_notif& call) {
   CallOutcome outcome;
   try {
     outcome = decide(static_cast<pid_t>(call.pid), call.data);

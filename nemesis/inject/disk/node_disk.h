@@ -25,6 +25,7 @@
 
 #include "nemesis/inject/disk/call_listener.h"
 #include "nemesis/inject/disk/undo_log.h"
+#include "nemesis/inject/point.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::nemesis {
@@ -72,6 +73,7 @@ class NodeDisk {
     std::chrono::nanoseconds longest = std::chrono::seconds(2);  // a fault is injected within milliseconds
   };
   void watch_syncs(std::uint64_t id, SyncWatch watch, std::function<void()> seen);
+  void watch_points(std::uint64_t id, PointListener listener);  // these points name no node
   void unwatch(std::uint64_t id);
   // Lets the syncs go on that wait for a fault. Call it after a signal that a process heeds only between its calls.
   void let_syncs_go();

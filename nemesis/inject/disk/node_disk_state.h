@@ -1,5 +1,5 @@
-// The state that three sources share: node_disk.cc (the node's lives, and its faults), disk_decisions.cc (what happens
-// to a call) and disk_syncs.cc (syncs, which take time).
+// The state that four sources share: node_disk.cc (the node's lives, and its faults), disk_decisions.cc (what happens
+// to a call), disk_points.cc (calls as points) and disk_syncs.cc (syncs, which take time).
 
 #pragma once
 
@@ -22,7 +22,8 @@ struct NodeDisk::State {
   State(std::filesystem::path folder, const std::filesystem::path& stash, std::function<void()> tell, bool journaled)
       : log(std::move(folder), stash, journaled), before_error(std::move(tell)) {}
 
-  void handle(const std::shared_ptr<NodeLife>& life, const seccomp_notif& call);
+  void receive(const std::shared_ptr<NodeLife>& life, const seccomp_notif& call);
+  void handle(std::unique_lock<std::mutex>& lock, const std::shared_ptr<NodeLife>& life, const seccomp_notif& call);
   void answer(const NodeLife& life, std::uint64_t id, int error, bool let_through);
   void end_life();
   void note_trouble(const std::string& what);
@@ -73,6 +74,7 @@ struct NodeDisk::State {
     bool seen = false, let_go = false;
   };
   std::map<std::uint64_t, Watched> watches;
+  std::map<std::uint64_t, PointListener> listeners;
   struct FailedSync {
     pid_t process = 0, thread = 0;
     int descriptor = -1;

@@ -4,10 +4,12 @@
 #include <poll.h>
 
 #include <algorithm>
+#include <bit>
 #include <chrono>
 #include <list>
 #include <map>
 #include <mutex>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -32,7 +34,15 @@ struct QueuedPacket {
   PacketView view{};
   bool to_peer_port = false;
   bool counted = false;
+  std::weak_ptr<void> hold{};
 };
+
+// The size tells most kinds of message apart. It keeps five significant bits, since numbers in a message grow.
+Point point_of(const QueuedPacket& packet) {
+  const std::size_t bytes = packet.view.end - packet.view.payload;
+  const std::size_t unit = std::max<std::size_t>(std::bit_floor(bytes) / 16, 1);
+  return {packet.receiver, fmt::format("{} bytes", bytes / unit * unit), packet.sender};
+}
 
 class PacketCounter {
  public:
@@ -47,8 +57,9 @@ class PacketCounter {
     return count_ >= awaited_.count && watches(packet) && std::chrono::steady_clock::now() < release_at_;
   }
 
-  void count(const QueuedPacket& packet) {
+  void count(const QueuedPacket& packet, const Hold& hold) {
     if (count_ >= awaited_.count || !watches(packet)) return;
+    if (awaited_.listener) return packet.view.has_payload() ? awaited_.listener(point_of(packet), hold) : void();
     count_ += awaited_.kind == EventKind::received_bytes ? new_bytes(packet.view) : packet.view.has_payload() ? 1 : 0;
     if (count_ < awaited_.count) return;
     release_at_ = std::chrono::steady_clock::now() + longest_hold;
@@ -133,12 +144,19 @@ class PacketWatchHere final : public PacketWatch {
 
   // A packet behind a held one is counted only when it moves on, so that the next event of a sequence sees it.
   void forward_waiting() {
-    waiting_.remove_if([this](QueuedPacket& packet) {
+    std::set<std::tuple<Node, Node, std::uint16_t, std::uint16_t>> stalled;
+    waiting_.remove_if([&](QueuedPacket& packet) {
+      const std::tuple connection(packet.sender, packet.receiver, packet.view.source_port,
+                                  packet.view.destination_port);
+      if (stalled.contains(connection)) return false;
       const auto holds = [&](const auto& entry) { return entry.second.holds(packet); };
       if (std::ranges::none_of(watches_, holds) && !std::exchange(packet.counted, true)) {
-        for (auto& [id, counter] : watches_) counter.count(packet);
+        const Hold hold = hold_until_released([] {});  // end() forwards the packet
+        packet.hold = hold;
+        for (auto& [id, counter] : watches_) counter.count(packet, hold);
       }
-      if (std::ranges::any_of(watches_, holds)) return false;
+      if (!packet.hold.expired()) stalled.insert(connection);
+      if (stalled.contains(connection) || std::ranges::any_of(watches_, holds)) return false;
       queues_.at(packet.receiver)->accept(packet.number, {});
       return true;
     });

@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "nemesis/inject/cluster.h"
+#include "nemesis/inject/point.h"
 
 namespace ordeal::nemesis {
 
@@ -18,7 +19,8 @@ struct AwaitedPacket {
   // With `append`, only packets towards the peer port count. With `received_bytes`, their bytes do, at one receiver.
   EventKind kind = EventKind::sent;
   std::int64_t count = 1;
-  Grudge links{};  // the senders, by receiver
+  Grudge links{};            // the senders, by receiver
+  PointListener listener{};  // replaces the count, on this machine only; a hold stops one direction of one connection
 };
 
 class PacketWatch {

@@ -8,6 +8,7 @@ const Words<DiskCall>& words(DiskCall) {
       {DiskCall::fsync, "fsync", "Calls that sync a file or directory"},
       {DiskCall::rename, "rename", "Calls that rename a file"},
       {DiskCall::read, "read", "Calls that read a file"},
+      {DiskCall::unlink, "unlink", "Calls that remove a file or directory"},
   };
   return table;
 }

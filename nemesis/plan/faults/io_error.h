@@ -6,7 +6,7 @@
 
 namespace ordeal::nemesis {
 
-enum class DiskCall : std::uint8_t { write, fsync, rename, read };
+enum class DiskCall : std::uint8_t { write, fsync, rename, read, unlink };
 const Words<DiskCall>& words(DiskCall);
 
 enum class DiskError : std::uint8_t { eio, enospc };
