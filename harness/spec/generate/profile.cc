@@ -67,9 +67,26 @@ class ProfileChooser {
     profile_.has_disk_faults =
         (needs(Theme::disk_faults) || one_in(4)) && offers(target_, {nemesis::PowerFailureSpec{}});
     profile_.has_default_knobs = !needs(Theme::no_pre_vote);
+    if (profile_.has_default_knobs) enable_features();
     if (needs(Theme::no_pre_vote)) set_knob_if_defined("elections", "without-pre-vote");
     choose_timing(/*is_slow=*/true);
     choose_load();
+    return std::move(profile_);
+  }
+
+  Profile choose_for_sweep() && {
+    profile_.is_swept = true;
+    settings_.nodes = std::clamp(3, target_.nodes.least, target_.nodes.most);
+    if (focuses_on({membership_change})) settings_.spares = std::min(1, target_.nodes.most - settings_.nodes);
+    scale_.entries = 16;
+    // After a partition, the entries that wait in a connection would arrive before any snapshot.
+    const bool kills = focuses_on({restart, snapshot_transfer}) && offers(target_, {nemesis::KillSpec{}});
+    profile_.failures = {kills ? Failure::kill : Failure::partition};
+    if (focuses_on({snapshot_save, snapshot_transfer, restart})) set_knob_if_defined("snapshots", "often");
+    if (focuses_on({snapshot_save, restart})) set_knob_if_defined("snapshots", "always");
+    enable_features();
+    choose_timing(/*is_slow=*/true);
+    profile_.read_modes = read_modes_of(workloads::RegisterSpec{.read = "any"}, target_.client);
     return std::move(profile_);
   }
 
@@ -156,10 +173,19 @@ class ProfileChooser {
     if (target_.knobs.contains(knob) && target_.knobs.at(knob).contains(choice)) settings_.knobs[knob] = choice;
   }
 
+  void enable_features() {
+    for (const auto& [knob, choices] : target_.knobs) {
+      for (const auto& [choice, arguments] : choices) {
+        if (choice.starts_with("with-") && !one_in(3)) settings_.knobs[knob] = choice;
+      }
+    }
+  }
+
   void choose_knobs() {
     // Most knobs disable a feature, and with it the bugs in that feature.
     profile_.has_default_knobs = one_in(2);
     if (!profile_.has_default_knobs) settings_.knobs = draw_knobs(target_.knobs, random_);
+    if (profile_.has_default_knobs) enable_features();
     const std::string knob = "snapshots";
     // A snapshot makes up for a log that cannot be replicated, and frequent large ones leave time for nothing else.
     if (focuses_on({catch_up}) || scale_.state_bytes > mebibyte) settings_.knobs.erase(knob);
@@ -181,7 +207,7 @@ class ProfileChooser {
       std::ranges::sort(timings);
       const auto least = scale_.batch_bytes + scale_.pending_bytes > 64 * mebibyte ? 1000ms : is_slow ? 200ms : 0ms;
       while (timings.size() > 1 && timings.front().first < least) timings.erase(timings.begin());
-      const auto& [timeout, choice] = one_in(8) ? random_.one_of(timings) : timings.front();
+      const auto& [timeout, choice] = !profile_.is_swept && one_in(8) ? random_.one_of(timings) : timings.front();
       profile_.election_timeout = std::chrono::ceil<std::chrono::milliseconds>(timeout);
       settings_.knobs.erase(std::string(timing_knob));
       if (!choice.empty()) settings_.knobs.emplace(timing_knob, choice);
@@ -256,6 +282,10 @@ Profile choose_profile(Activity focus, const Target& target, nemesis::Draw& rand
 
 Profile choose_profile(const Theme& theme, const Target& target, nemesis::Draw& random) {
   return ProfileChooser(Activity::election, target, random).choose(theme);
+}
+
+Profile swept_profile(Activity focus, const Target& target, nemesis::Draw& random) {
+  return ProfileChooser(focus, target, random).choose_for_sweep();
 }
 
 std::uint64_t log_uniform(nemesis::Draw& random, std::uint64_t min, std::uint64_t max) {

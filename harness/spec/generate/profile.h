@@ -34,6 +34,15 @@ enum class Activity : std::uint8_t {
 std::string_view name_of(Activity activity);
 std::vector<Activity> supported_activities(const Target& target);
 
+// What has happened before the activity of a short script.
+enum class PreparedState : std::uint8_t {
+  level,
+  behind,    // a follower is absent
+  diverged,  // a deposed leader with uncommitted entries is absent
+  repaired,  // that node has replaced those entries, and another follower is absent
+  learner
+};
+
 // A fixed sequence of faults (spec/generate/episodes/themes.cc), and the settings that it needs.
 struct Theme {
   enum class Kind : std::uint8_t {
@@ -75,12 +84,13 @@ struct Scale {
 struct Profile {
   Activity focus = Activity::replication;  // most episodes begin with it, and the settings suit it
   const Theme* theme = nullptr;            // replaces the grammar
+  bool is_swept = false;                   // the sweep adds all interruptions
   Scale scale;
   std::vector<Failure> failures;  // never empty; the more frequent ones are repeated
   std::vector<Degradation> degradations;
   bool has_disk_faults = false;  // these intercept the nodes' system calls, which slows everything down
   bool has_clock_faults = false;
-  bool has_default_knobs = false;  // except for timing and snapshots
+  bool has_default_knobs = false;  // except for timing, snapshots and the choices named `with-...`
   bool changes_members = false;
   std::size_t min_voters = 3;
   std::vector<std::string> read_modes;
@@ -94,6 +104,7 @@ struct Profile {
 
 Profile choose_profile(Activity focus, const Target& target, nemesis::Draw& random);
 Profile choose_profile(const Theme& theme, const Target& target, nemesis::Draw& random);
+Profile swept_profile(Activity focus, const Target& target, nemesis::Draw& random);
 
 // min <= result <= max, with every doubling equally likely. Returns `max` if that is smaller than `min`.
 std::uint64_t log_uniform(nemesis::Draw& random, std::uint64_t min, std::uint64_t max);

@@ -118,6 +118,25 @@ TEST(RandomScript, InterruptsEveryActivityAtPacketsAndSyncsAndWithSeveralFaults)
   }
 }
 
+TEST(RandomScript, VariesItsClockFaultsAndUsuallyEnablesOptionalFeatures) {
+  std::set<nemesis::ClockKind> kinds;
+  std::set<std::chrono::nanoseconds> sizes;
+  int with_pre_vote = 0;
+  for (const Script& script : scripts_for("etcd", 200)) {
+    for (const auto& [knob, choice] : script.settings.knobs) with_pre_vote += choice == "with-pre-vote" ? 1 : 0;
+    for (const Step& step : script.steps) {
+      const auto* inject = std::get_if<Inject>(&step.action);
+      const auto* change = inject != nullptr ? std::get_if<nemesis::ClockChange>(&inject->fault) : nullptr;
+      if (change == nullptr) continue;
+      kinds.insert(change->kind);
+      sizes.insert(change->by);
+    }
+  }
+  EXPECT_THAT(kinds, SizeIs(4));
+  EXPECT_GT(sizes.size(), 20U);
+  EXPECT_GT(with_pre_vote, 80);
+}
+
 TEST(Profile, ReachesTheLimitsOfATargetWithoutExceedingThemAndIsUsuallySmall) {
   const Target target = load_target("raftd", ORDEAL_CONFIGS);
   nemesis::Draw random(1);

@@ -40,7 +40,7 @@ void Generator::take_out(const Names& nodes) {
   const Failure failure = random_.one_of(profile_.failures);
   const bool is_partial = failure == Failure::disk_error || failure == Failure::one_way_partition;
   absences_.push_back(fail(nodes, is_partial ? Failure::partition : failure));
-  maybe_jump_clocks(nodes);
+  maybe_change_clocks(nodes);
   suspect_ = nodes.front();
 }
 
@@ -52,7 +52,7 @@ Heal Generator::crash(const Names& nodes) {
 
 // Widens the windows within an activity, and lets messages outlive the term in which they were sent.
 void Generator::degrade(const std::string& subject) {
-  if (degradations_.empty() ? one_in(4) : !one_in(4)) return;
+  if (profile_.is_swept || (degradations_.empty() ? one_in(4) : !one_in(4))) return;
   const Degradation kind = random_.one_of(profile_.degradations);
   if (kind == Degradation::starvation) return degradations_.push_back(inject(nemesis::Starve{}, {subject}));
   if (kind == Degradation::slow_disk) {
@@ -90,9 +90,16 @@ script::Links Generator::links_around(const std::string& subject) {
 }
 
 // Most jumps go backwards, which extends a lease that is measured by the wall clock.
-void Generator::maybe_jump_clocks(const Names& nodes) {
+// Only wall clocks, because a correct lease may rely on the rate of the monotonic clock.
+void Generator::maybe_change_clocks(const Names& nodes) {
   if (!profile_.has_clock_faults || one_in(3)) return;
-  degradations_.push_back(inject(nemesis::ClockChange{.selector = {}, .by = one_in(4) ? 60s : -60s}, nodes));
+  using enum nemesis::ClockKind;
+  nemesis::ClockChange change{.selector = {}, .kind = random_.one_of(std::array{jump, jump, drift, strobe, freeze})};
+  if (change.kind == jump || change.kind == strobe) change.by = milliseconds(log_uniform(random_, 128, 1 << 18));
+  if (change.kind == jump && !one_in(3)) change.by = -change.by;
+  if (change.kind == strobe) change.period = milliseconds(log_uniform(random_, 4, 512));
+  if (change.kind == drift) change.rate_ppm = static_cast<std::int64_t>(10'000 * log_uniform(random_, 10, 400));
+  degradations_.push_back(inject(change, nodes));
 }
 
 void Generator::heal_everything() {

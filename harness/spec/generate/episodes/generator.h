@@ -16,6 +16,7 @@
 
 #include "harness/spec/generate/builder.h"
 #include "harness/spec/generate/profile.h"
+#include "harness/spec/generate/swept_script.h"
 #include "harness/spec/target/abilities.h"
 #include "harness/spec/target/target.h"
 #include "nemesis/plan/draw.h"
@@ -30,6 +31,7 @@ class Generator : Builder {
       : profile_(profile), target_(target), random_(random) {}
 
   std::vector<script::Step> generate() &&;
+  SweptScript generate_short(PreparedState state) &&;  // with the profile's focus as its activity
 
  private:
   using milliseconds = std::chrono::milliseconds;
@@ -71,6 +73,11 @@ class Generator : Builder {
   std::optional<nemesis::Trigger> interruption_point(const Interruptible& work);
   Names victims_around(const std::string& subject);
 
+  // Short scripts (short_scripts.cc)
+
+  void enter(PreparedState state);
+  void perform_once(Activity activity);
+
   // Themes (themes.cc, alternating_majorities.cc)
 
   void themed_episode(Theme::Kind kind);
@@ -98,7 +105,7 @@ class Generator : Builder {
   void restart(const Names& nodes) { heal(crash(nodes)); }
   void degrade(const std::string& subject);
   script::Links links_around(const std::string& subject);
-  void maybe_jump_clocks(const Names& nodes);
+  void maybe_change_clocks(const Names& nodes);
   void heal_everything();
   void corrupt_bare_majority();
 

@@ -66,7 +66,7 @@ void Generator::diverge(Activity recovery) {
   const Names loyal = split(shuffled(followers()), one_in(3) ? 0 : largest_minority() - 1).first;
   absences_.push_back(fail(joined(joined({old}, loyal), learners_), Failure::partition));
   absences_.back().recovery = recovery;
-  maybe_jump_clocks({old});
+  maybe_change_clocks({old});
   if (profile_.changes_members && one_in(2)) attempt_removals(old, present());
   send(old, Op::write, fresh_key());
   script::Bulk doomed = doomed_batch();
@@ -76,7 +76,7 @@ void Generator::diverge(Activity recovery) {
   replace_leader(attempts_.empty() ? std::nullopt : std::optional(timeouts(400)));
   script::Bulk replacements = batch(/*is_large=*/false);
   if (!one_in(4)) replacements.count = up_to(8);  // usually fewer than the old leader has
-  if (needs_snapshot) replacements.count = log_uniform(random_, 8, 64);
+  if (needs_snapshot) replacements.count = profile_.is_swept ? doomed.count - 1 : log_uniform(random_, 8, 64);
   add(replacements);
   // Otherwise the entries that wait in its connections would repair its log before a snapshot does.
   if (needs_snapshot && profile_.has(Failure::kill)) heal(kill({old}));
@@ -241,11 +241,11 @@ void Generator::recover() {
 
 // The interruption comes at an observed point of the activity, or at its end, or not at all.
 void Generator::run(const Interruptible& work) {
-  const std::optional<nemesis::Trigger> point = interruption_point(work);
+  const std::optional<nemesis::Trigger> point = profile_.is_swept ? std::nullopt : interruption_point(work);
   if (!point) {
     work.start();
     work.finish();
-    if (one_in(2)) return;
+    if (profile_.is_swept || one_in(2)) return;
   }
   const std::string subject = contains(members(), work.subject) ? work.subject : leader_;
   // In the middle of a transfer, only its two ends hold partial state, and between two syncs only the node that syncs.

@@ -31,6 +31,9 @@ void Generator::maybe_change_members_during_absence() {
   if (!profile_.changes_members || one_in(4)) return;
   if (!learners_.empty()) {
     const bool can_promote = nemesis::VotingGroup(members()).has_majority_in(without(members(), absent()));
+    // Some systems promote only a learner that they can reach. A campaign then avoids the scripts that rely on it.
+    if (can_promote && contains(absent(), learners_.front()) && one_in(2))
+      return attempt(Change::promote, learners_.front(), leader_);
     complete(can_promote && !one_in(6) ? Change::promote : Change::remove, learners_.front());
   } else {
     if (voters_.size() <= profile_.min_voters) return;

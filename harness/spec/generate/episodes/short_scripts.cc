@@ -1,0 +1,85 @@
+// The scripts that a sweep disturbs: one prepared state and one activity each, without a background load.
+
+#include <fmt/format.h>
+
+#include "harness/spec/generate/episodes/generator.h"
+
+namespace ordeal::harness::generate {
+
+using namespace std::chrono_literals;
+
+SweptScript Generator::generate_short(PreparedState state) && {
+  constexpr std::string_view states[]{"all level", "one behind", "one diverged", "one repaired", "one learner"};
+  for (int number = 1; number <= profile_.settings.nodes; ++number) voters_.push_back(fmt::format("n{}", number));
+  await_leader();
+  commit();
+  invoke(leader_, Op::write);
+  enter(state);
+  SweptScript swept{.name = fmt::format("{}, {}", name_of(profile_.focus), states[static_cast<std::size_t>(state)]),
+                    .script = {.settings = profile_.settings},
+                    .first_step = steps().size(),
+                    .voters = joined(joined({leader_}, present()), voters_)};
+  perform_once(profile_.focus);
+  wait(timeouts(50), timeouts(50));  // for work in the background
+  swept.script.steps = take_steps();
+  return swept;
+}
+
+void Generator::enter(PreparedState state) {
+  using enum PreparedState;
+  if (state == learner) add_server(/*may_reuse_address=*/false);
+  if (state == behind) fall_behind(profile_.focus);
+  if (state == diverged || state == repaired) diverge(profile_.focus);
+  if (state == learner || state == level) require_catch_up();
+  if (state != repaired) return;
+  const Names others = followers();
+  heal_everything();
+  require_catch_up();
+  take_out({others.back()});
+}
+
+void Generator::perform_once(Activity activity) {
+  using enum Activity;
+  if (activity == replication || activity == snapshot_save) {
+    for (int left = activity == replication ? 2 : 6; left > 0; --left) {
+      invoke(leader_, Op::write, fresh_key());
+      wait(20ms, 20ms);
+    }
+    provoke_stale_reads(present(), leader_);
+  } else if (activity == membership_change) {
+    if (!has_new_member_) return add_server(/*may_reuse_address=*/false);
+    if (!learners_.empty()) complete(Change::promote, learners_.front());
+    complete(Change::remove, leader_);
+    wait(timeouts(300), timeouts(300));
+  } else {
+    perform(activity);
+    if (activity == election) recover();                 // the deposed leader learns of its successor
+    wait(timeouts(100) + 300ms, timeouts(100) + 300ms);  // a healed connection waits for its next retransmission
+    invoke(leader_, Op::write, fresh_key());
+  }
+}
+
+std::vector<SweptScript> short_scripts(std::uint64_t seed, const Target& target) {
+  using enum Activity;
+  using enum PreparedState;
+  constexpr std::pair<Activity, PreparedState> combinations[]{
+      {replication, behind},        {replication, repaired},         {snapshot_save, behind},
+      {snapshot_save, repaired},    {snapshot_transfer, behind},     {snapshot_transfer, diverged},
+      {catch_up, behind},           {truncation, diverged},          {election, level},
+      {leadership_transfer, level}, {leadership_transfer, repaired}, {restart, level},
+      {membership_change, level},   {membership_change, learner}};
+  const std::vector<Activity> supported = supported_activities(target);
+  std::vector<SweptScript> all;
+  nemesis::Draw random(seed);
+  for (auto [activity, state] : combinations) {
+    const Profile profile = swept_profile(activity, target, random);
+    const bool can_fail = profile.settings.nodes >= 3;
+    if (!can_fail && state == behind && (activity == replication || activity == snapshot_save)) state = level;
+    if (std::ranges::count(supported, activity) == 0 || (!can_fail && state != level)) continue;
+    if (activity == membership_change && profile.settings.spares == 0) continue;
+    all.push_back(Generator(profile, target, random).generate_short(state));
+  }
+  return all;
+}
+
+}  // namespace ordeal::harness::generate
