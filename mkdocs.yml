@@ -24,6 +24,7 @@ nav:
       - guides/find-the-cause.md
       - guides/replay-and-shrink.md
       - guides/deterministic-mode.md
+      - guides/sweeps.md
       - guides/report-a-bug.md
       - guides/nightly-and-ci.md
       - guides/coverage.md

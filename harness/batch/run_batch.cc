@@ -74,10 +74,10 @@ class BatchLoop {
     if (!repeats_.empty() || (jobs_.back().is_repeat && !jobs_.back().spec.limits.is_long)) return false;
     if (options_.jobs == 0 && jobs_.back().spec.limits.uses_hosts) return false;
     // A simulation never waits, so one for each CPU is enough.
-    const bool simulates = jobs_.back().spec.test.clock.is_simulated;
-    return std::ssize(jobs_) < (options_.jobs > 0 ? options_.jobs
-                                : simulates       ? usable_cpus()
-                                                  : throttle_.limit()) &&
+    const auto simulations =
+        std::ranges::count_if(jobs_, [](const Job& job) { return job.spec.test.clock.is_simulated; });
+    if (options_.jobs == 0 && simulations >= usable_cpus()) return false;
+    return std::ssize(jobs_) < (options_.jobs > 0 ? options_.jobs : throttle_.limit()) &&
            free_memory() >= min_free_memory;
   }
 

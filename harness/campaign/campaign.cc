@@ -36,7 +36,7 @@ fs::path file_of(const Setting& setting, const fs::path& folder, const char* nou
 void add_scenarios(const Setting& setting, double weight, int times, const fs::path& folder,
                    std::vector<CampaignPlan>& plans) {
   const std::string_view name = current_name(AliasScope::scenario_name, "", setting.node.text);
-  if (is_generated_scenario(name)) {
+  if (is_generated_scenario(name) || name == sweep_scenario) {
     // The name stays as written, so that it matches the runs that are already in the store.
     plans.push_back({.name = setting.node.text, .file = name, .is_scenario = true, .weight = weight, .times = times});
     return;
@@ -81,7 +81,8 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, std::vector<Campai
       keys.add("scenario", a_string(),
                "Name or path of a [scenario](scenario.md); `all` for every shipped scenario; `random` for generated "
                "scenarios; `varied` for random variations of shipped scenarios; `growth` for the search for [resource "
-               "leaks](shipped-scenarios.md#growth-scenarios)");
+               "leaks](shipped-scenarios.md#growth-scenarios); `sweep` for the next run of a "
+               "[sweep](../guides/sweeps.md#campaigns)");
   if (scenario)
     keys.reject({"plan", "name", "set", "each-fault"},
                 "applies only to plans, but this entry is a scenario; remove the key");
@@ -193,7 +194,10 @@ void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs) 
                    "[Limits](#retention) on the disk space of run directories");
   keys.add("known", campaign.known, a_string(file_path_of), "Path of a file of [known failures](#known-failures)");
   keys.add("deterministic", campaign.deterministic, a_boolean(),
-           "Use [deterministic mode](../guides/deterministic-mode.md#campaigns), and skip the scenario `growth`");
+           "Use [deterministic mode](../guides/deterministic-mode.md#campaigns), and skip the scenario `growth`. "
+           "`auto` uses both modes",
+           {.word = "auto"});
+  campaign.mixes_modes = keys.has_word();
 }
 
 }  // namespace

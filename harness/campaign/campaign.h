@@ -23,16 +23,19 @@
 
 namespace ordeal::harness {
 
+inline constexpr std::string_view sweep_scenario = "sweep";  // each of its runs is the next attempt of a sweep
+
 // How a plan runs on one build.
 struct PlanFit {
   using Profile = std::function<RunProfile(std::uint64_t seed)>;
   TestSource source{};
   Profile profile{};
+  bool can_simulate = false;  // known only if the campaign sweeps or mixes modes
 };
 
 struct CampaignPlan {
   std::string name{};            // its name in tables
-  std::filesystem::path file{};  // of the plan or scenario; or random_scenario, varied_scenario (input_file.h)
+  std::filesystem::path file{};  // of the plan or scenario; or the name of a generator, or sweep_scenario
   bool is_scenario = false;
   double weight = 1;                                       // how often it comes, relative to the others
   std::vector<std::string> set{};                          // overrides, as for `ordeal run --set`
@@ -61,6 +64,7 @@ struct Campaign {
   int replays = 0;                                    // for each new failure, at the end
   std::chrono::nanoseconds shrink{0};                 // for all new failures together, after that
   bool deterministic = false;
+  bool mixes_modes = false;  // it simulates some of its scenarios
   KeepRules keep{};
   std::string known{};  // a file with known failures; empty: there is none
 };

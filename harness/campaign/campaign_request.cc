@@ -30,7 +30,7 @@ void leave_out(const std::vector<std::string>& names, Campaign& campaign) {
       throw ConfigError(fmt::format("--without {}: the campaign has no plan or scenario with this name; {}", name,
                                     suggestion(name, known)));
     }
-    if (plan->is_scenario && fs::exists(plan->file)) campaign.left_out.push_back(name);
+    if (plan->is_scenario && fs::is_regular_file(plan->file)) campaign.left_out.push_back(name);
     campaign.plans.erase(plan);
   }
   if (campaign.plans.empty())
@@ -80,6 +80,13 @@ Campaign load_campaign(const CampaignRequest& flags) {
         flags.explain == "no" ? std::chrono::seconds(0) : duration_of_flag("--explain", flags.explain, "10m or no");
   if (!flags.shrink.empty()) campaign.shrink = duration_of_flag("--shrink", flags.shrink, "30m or 8h");
   campaign.deterministic |= flags.deterministic;
+  if (flags.deterministic || flags.real_time) campaign.mixes_modes = false;
+  if (flags.real_time) {
+    campaign.deterministic = false;
+    std::erase_if(campaign.plans, [](const CampaignPlan& plan) { return plan.file == sweep_scenario; });
+    if (campaign.plans.empty())
+      throw ConfigError("--real-time: the campaign has only a sweep, which needs deterministic mode");
+  }
   if (flags.seed) campaign.seed = flags.seed;
   if (flags.jobs > 0) campaign.jobs = flags.jobs;
   if (!flags.known.empty()) campaign.known = flags.known;
@@ -153,6 +160,7 @@ std::vector<std::string> command_of_shard(const CampaignRequest& flags, const Ca
     add("--built", build.name + "=" + options.binaries[at].string());
   }
   if (flags.deterministic) words.emplace_back("--deterministic");
+  if (flags.real_time) words.emplace_back("--real-time");
   if (flags.stop_on_failure) words.emplace_back("--stop-on-failure");
   return words;
 }

@@ -29,7 +29,7 @@ struct CampaignRequest {
   std::optional<std::uint64_t> seed;
   int jobs = 0;
   bool stop_on_failure = false;
-  bool deterministic = false;
+  bool deterministic = false, real_time = false;
   bool resume = false;
   bool json = false;
 };

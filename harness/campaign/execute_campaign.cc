@@ -143,6 +143,7 @@ std::vector<Problem> make_builds(const CampaignRequest& flags, const Campaign& c
 }
 
 void print_run(const RunRow& run) {
+  if (run.plan == sweep_scenario && run.outcome == RunStatus::passed) return;  // there are thousands
   const std::string& detail = is_conclusive(run.outcome) ? run.fingerprint : run.why;
   const std::string build = run.build == "as installed" ? "the default binary" : run.build;  // stores have that name
   print_progress(fmt::format("{:>6}  {:<12}  {} on {}, seed {}{}{}", run.number, label_of(run.outcome), run.plan, build,
@@ -223,7 +224,13 @@ CampaignSummary execute_campaign(const CampaignRequest& flags) {
   // Each shard calibrates on its own machine.
   TestImporter importer({.store = slurm.shards > 0 ? "" : flags.store, .scratch = flags.scratch});
   for (std::size_t build = 0; build < campaign.builds.size(); ++build) {
-    if (!options.missing.contains(build)) fit_campaign(campaign, build, options.binaries[build], importer);
+    if (options.missing.contains(build)) continue;
+    fit_campaign(campaign, build, options.binaries[build], importer);
+    const fs::path trial = options.store / "campaigns" / campaign.name / "simulation-trial";
+    if (const std::string why = slurm.shards > 0 ? "" : try_simulation(campaign, build, trial);
+        !why.empty() && !interrupted())
+      say(fmt::format("using only real time and no sweeps (build: {}), because a short simulated run did not pass: {}",
+                      campaign.builds[build].name, why));
   }
   CampaignIndex index(flags.store);
   const CampaignRow row = row_for(campaign, flags, index);

@@ -6,6 +6,8 @@
 #include <functional>
 
 #include "harness/batch/import/test_importer.h"
+#include "harness/batch/run_batch.h"
+#include "harness/campaign/sweep/sweep.h"
 #include "harness/cluster/builds/build_files.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"
@@ -55,7 +57,7 @@ std::set<std::filesystem::path> unsupported_scenarios(const Target& target,
       files.insert(config_directory() / "scenarios" / (scenario.script.settings.name + ".yaml"));
   }
   if (!script::compile({generate::random_script(0, target)}, target).unsupported.empty())
-    files.emplace(random_scenario);
+    files.insert({random_scenario, sweep_scenario});
   if (!script::compile({generate::growth_script(0, target)}, target).unsupported.empty())
     files.emplace(growth_scenario);
   const auto can_vary = [&](const script::Scenario& one) { return generate::mutable_script(one, target).has_value(); };
@@ -63,11 +65,28 @@ std::set<std::filesystem::path> unsupported_scenarios(const Target& target,
   return files;
 }
 
+// It elects, replicates and restarts. A target that needs longer for that would get too few simulated runs.
+std::string why_not_simulated(const TestSource& source, const std::filesystem::path& directory) {
+  constexpr std::chrono::seconds max_time{45};
+  const RunSpec sample = source.run(0);
+  if (!sample.rejection.empty()) return sample.rejection;
+  const SweepSubject subject{sample.test, generate::short_scripts(0, sample.test.target.target)};
+  const RunSpec run{.test = subject.test_of({0, {generate::survey_of(nemesis::EventKind::thread)}}),
+                    .directory = directory / "run"};
+  std::string why = "it took more than " + duration_text(max_time);
+  const auto finished = [&](const RunSpec&, const RunOutcome& outcome) {
+    why = outcome.status == RunStatus::passed ? "" : outcome.reason;
+  };
+  run_in_order({run}, finished, BatchOptions().within(max_time));
+  std::filesystem::remove_all(directory);
+  return why;
+}
+
 }  // namespace
 
 TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const BuildRecipe& build) {
   return {.format = plan.is_scenario ? TestFormat::scenario : TestFormat::plan,
-          .name = plan.file,
+          .name = plan.file == sweep_scenario ? std::string(random_scenario) : plan.file.string(),
           .target = build.target,
           .seed = 1,
           .overrides = plan.set,
@@ -96,6 +115,17 @@ void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::
     };
     plan.fits[build] = {{request, std::bind_front(&TestImporter::load, &importer)}, profile};
   }
+}
+
+std::string try_simulation(Campaign& campaign, std::size_t build, const std::filesystem::path& directory) {
+  std::optional<std::string> why;
+  for (CampaignPlan& plan : campaign.plans) {
+    if (plan.file != sweep_scenario && !(campaign.mixes_modes && plan.is_scenario)) continue;
+    PlanFit& fit = plan.fits.at(build);
+    if (!why) why = campaign.deterministic ? "" : why_not_simulated(fit.source, directory);
+    fit.can_simulate = why->empty();
+  }
+  return why.value_or("");
 }
 
 void leave_out_unsupported(Campaign& campaign, const std::function<void(const std::string&)>& print) {

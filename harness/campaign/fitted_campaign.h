@@ -14,6 +14,10 @@ namespace ordeal::harness {
 // own. Throws ConfigError if a plan cannot run on the build. The importer must outlive the runs.
 void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::path& binary, TestImporter& importer);
 
+// After fit_campaign(), sets `can_simulate` from a short run in `directory`, which it removes. Returns why that run did
+// not pass; empty: it did, or was not needed.
+std::string try_simulation(Campaign& campaign, std::size_t build, const std::filesystem::path& directory);
+
 TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const BuildRecipe& build);
 
 // Removes the scenarios that none of the campaign's builds supports, and the plans that all of them exclude. Prints

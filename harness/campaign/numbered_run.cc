@@ -97,4 +97,8 @@ std::string definition_of(const Campaign& campaign) {
   return campaign.deterministic ? text + deterministic_mark : text;
 }
 
+bool defines_search(const std::string& definition) {
+  return definition.find(fmt::format("; {} ", random_scenario), definition.find("; seeds []")) != std::string::npos;
+}
+
 }  // namespace ordeal::harness

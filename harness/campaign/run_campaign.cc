@@ -35,14 +35,18 @@ class LocalCampaign {
   }
 
   CampaignEnd run() {
-    const BatchEnd end =
-        run_batch({.next = std::bind_front(&LocalCampaign::next, this),
-                   .finished = std::bind_front(&LocalCampaign::record, this),
-                   .should_stop = [&] { return end_ == CampaignEnd::enough || end_ == CampaignEnd::hopeless; },
-                   .grace = std::chrono::seconds(1)},
-                  options_.batch);
+    const BatchEnd end = run_batch({.next = std::bind_front(&LocalCampaign::next, this),
+                                    .finished = std::bind_front(&LocalCampaign::record, this),
+                                    .should_stop =
+                                        [&] {
+                                          show_progress();
+                                          return end_ == CampaignEnd::enough || end_ == CampaignEnd::hopeless;
+                                        },
+                                    .grace = std::chrono::seconds(1)},
+                                   options_.batch);
     index_.spend(row_.id, spent().count());
     coverage_.finish(index_);
+    write_sweep_pages(campaign_, scheduler_.sweeps(), options_.shard, options_.store / row_.folder);
     return end == BatchEnd::interrupted ? CampaignEnd::interrupted : end_;
   }
 
@@ -65,6 +69,14 @@ class LocalCampaign {
     if (free >= wanted) return prepare(run->run, left);
     if (running == 0) stop_for_disk_space(free, wanted);
     return std::nullopt;
+  }
+
+  void show_progress() {
+    if (Clock::now() < shown_ + std::chrono::seconds(30)) return;
+    shown_ = Clock::now();
+    const auto left = std::chrono::round<std::chrono::seconds>(campaign_.budget - spent());
+    options_.say(fmt::format("{} checked, {} running; {}", counted(checked_, "run"), running_.size(),
+                             left.count() > 0 ? duration_text(left) + " left" : "the budget is used up"));
   }
 
   void record_avoided(const AvoidedRun& run) {
@@ -90,6 +102,7 @@ class LocalCampaign {
                             .started = utc_text(std::chrono::system_clock::now()),
                             .folder = fmt::format("{}/{:05}", row_.folder, run.number)};
     RunSpec spec = scheduler_.start(left);
+    if (campaign_.plans[run.plan].file == sweep_scenario) running_[run.number].seed = spec.test.seed();
     coverage_.prepare(run.build, spec);
     spec.directory = fs::absolute(options_.store) / running_[run.number].folder;
     if (options_.scratch.empty()) return spec;
@@ -100,8 +113,9 @@ class LocalCampaign {
     return spec;
   }
 
-  void record(const RunSpec& run, const RunOutcome& outcome) {
+  void record(const RunSpec& run, RunOutcome outcome) {
     constexpr int max_failures_without_verdict = 8;
+    scheduler_.interpret(run.id, run.directory, outcome);
     const RunDirectory directory(run.directory);
     const bool passed = outcome.status == RunStatus::passed,
                harness_failed = outcome.status == RunStatus::harness_failure;
@@ -112,6 +126,7 @@ class LocalCampaign {
     row.why = outcome.reason;
     const Behaviors behaviors =
         coverage_.collect(numbered_run(campaign_, row_.seed, run.id).value().build, run.directory);
+    if (passed && row.plan == sweep_scenario) fs::remove_all(run.directory);
     row.bytes = bytes_of(directory);
     const bool is_reduced = passed || (outcome.results && !fs::exists(directory.history()));
     row.kept = !fs::exists(run.directory) ? Kept::nothing : is_reduced ? Kept::results : Kept::all;
@@ -145,19 +160,21 @@ class LocalCampaign {
   CampaignIndex& index_;
   CoverageCollector coverage_{campaign_, row_, options_.store, options_.say};
   const Clock::time_point began_ = Clock::now();
+  Clock::time_point shown_ = began_;
   CampaignEnd end_ = CampaignEnd::done;
   RunScheduler scheduler_{campaign_,
                           {.seed = row_.seed,
                            .shard = options_.shard,
                            .missing = options_.missing,
                            .jobs = options_.batch.jobs,
-                           .avoided = std::bind_front(&LocalCampaign::record_avoided, this)},
+                           .avoided = std::bind_front(&LocalCampaign::record_avoided, this),
+                           .store = options_.store},
                           index_.runs(row_.id)};
   std::map<std::uint64_t, RunRow> running_;
   std::set<std::string> announced_;  // avoided features
   std::uint64_t overhead_ = 0;       // the most by which a run directory has exceeded the estimate of its data
   int harness_failures_ = 0;
-  int checked_ = 0;  // how many runs reached a verdict
+  std::uint64_t checked_ = 0;  // how many runs reached a verdict
 };
 
 // Writes the report again, since the old one has links to files that are removed.

@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "harness/spec/script/script.h"
+#include "harness/spec/target/pace.h"
 #include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
@@ -20,6 +21,7 @@ constexpr std::uint64_t large_value_bytes = 4 << 10, large_state_bytes = 32 << 2
 struct ScriptSurvey {
   std::set<std::string> traits{};  // each follows "runs with"
   int faults = 0;
+  bool is_disturbed = false;
   std::uint64_t written = 0;  // bytes
   script::Duration sleep{0};
 
@@ -43,10 +45,12 @@ struct ScriptSurvey {
 
   void add(const script::Inject& inject) {
     ++faults;
+    is_disturbed = true;
     traits.insert(nemesis::kind_of(inject.fault) + " faults");
     if (!inject.during.empty()) traits.insert("faults during " + inject.during);
     if (!inject.is_scheduled() && inject.name.empty()) sleep += inject.duration.value_or(script::Duration(0));
   }
+  void add(const script::Heal&) { is_disturbed = false; }
   void add(const script::Call& call) {
     traits.insert(call.f == "write" && call.value.is_nil() ? "delete requests" : call.f + " requests");
     if (call.f == "read") traits.insert("the read mode " + call.read_modes.front());
@@ -64,6 +68,8 @@ struct ScriptSurvey {
   void add(const script::TransferLeadership&) { traits.insert("transfer faults"); }
   void add(const script::ChangeMember& change) {
     traits.insert("membership faults");
+    if (is_disturbed && change.kind == script::ChangeMember::Kind::promote && change.expect == script::Expect::done)
+      traits.insert("promotions during faults");
     traits.insert(change.kind == script::ChangeMember::Kind::remove ? "removed members" : "added members");
   }
   void add(const script::CompareState&) { traits.insert("same-state steps"); }
@@ -95,6 +101,10 @@ RunProfile profile_of(const script::Script& script, const std::string& plan, con
   for (const auto& [knob, choice] : settings.knobs) survey.traits.insert(fmt::format("the knob {}: {}", knob, choice));
 
   const auto nodes = static_cast<std::uint64_t>(settings.nodes) + static_cast<std::uint64_t>(settings.spares);
+  const bool measures_resources = std::ranges::any_of(
+      script.steps, [](const script::Step& step) { return std::holds_alternative<script::Resources>(step.action); });
+  // Such a script repeats its cycle until the measurements are stable, so its steps understate its length.
+  if (measures_resources) length = std::max<script::Duration>(length, long_run);
   RunProfile profile{
       .features = {{fmt::format("with {} node{}", settings.nodes, settings.nodes == 1 ? "" : "s"), "nodes"},
                    {fmt::format("with the workload {}", workloads::name_of(settings.workload)),
@@ -103,7 +113,9 @@ RunProfile profile_of(const script::Script& script, const std::string& plan, con
       .faults = survey.faults,
       .disk_bytes = nodes * copies * std::min(survey.written, target.limits.state_bytes),
       .is_long = length >= long_run,
-      .is_heavy = length < long_run && survey.written >= large_state_bytes};
+      .is_heavy = length < long_run && survey.written >= large_state_bytes,
+      .length = pace_of(target, settings.knobs).stretch(length),
+      .suits_simulation = survey.written < large_state_bytes && settings.hosts.empty() && !measures_resources};
   for (const std::string& trait : survey.traits) profile.features.push_back({"with " + trait});
   return profile;
 }

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 
@@ -17,9 +18,11 @@ struct Script;
 struct RunProfile {
   RunFeatures features{};
   int faults = 0;
-  std::uint64_t disk_bytes = 0;  // estimate of what the data of all nodes occupies, with copies
-  bool is_long = false;          // it takes minutes
-  bool is_heavy = false;         // it writes much data in a short time
+  std::uint64_t disk_bytes = 0;        // estimate of what the data of all nodes occupies, with copies
+  bool is_long = false;                // it takes minutes
+  bool is_heavy = false;               // it writes much data in a short time
+  std::chrono::nanoseconds length{0};  // estimated
+  bool suits_simulation = false;       // it moves little data, and measures no resources
 };
 
 // `plan` is the name of the campaign's entry.

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "harness/spec/generate/growth_script.h"
 #include "harness/spec/script/script.h"
 #include "harness/spec/target/target.h"
 
@@ -27,6 +28,14 @@ TEST(RunProfile, ListsWhatAScriptDoesAndEstimatesItsSize) {
   EXPECT_TRUE(profile.is_heavy && !profile.is_long);
   script.steps.resize(3000, {script::Heal()});
   EXPECT_TRUE(profile_of(script, "random", target).is_long);
+}
+
+TEST(RunProfiles, OfEverySearchForLeaksAreLongAndNeedRealTime) {
+  const Target target = load_target("etcd", ORDEAL_CONFIGS);
+  for (std::uint64_t seed = 0; seed < 5; ++seed) {
+    const RunProfile profile = profile_of(generate::growth_script(seed, target), "growth", target);
+    EXPECT_TRUE(profile.is_long && !profile.suits_simulation) << seed;
+  }
 }
 
 }  // namespace

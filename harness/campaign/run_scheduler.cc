@@ -22,22 +22,34 @@ double similarity(const RunProfile& one, const RunProfile& other) {
 }  // namespace
 
 RunScheduler::RunScheduler(const Campaign& campaign, SchedulerOptions options, const std::vector<RunRow>& done)
-    : campaign_(campaign), options_(std::move(options)), filters_(campaign.builds.size()) {
+    : campaign_(campaign),
+      options_(std::move(options)),
+      filters_(campaign.builds.size()),
+      sweeps_(open_sweeps(campaign, {.store = options_.store, .seed = options_.seed, .shard = options_.shard})) {
   for (const RunRow& row : done) done_[row.number] = row.seed;
   // The index does not record overload, so runs without a verdict are not held against their features.
   for (const RunRow& row : std::span(done).last(std::min(done.size(), FeatureFilter::window * filters_.size()))) {
     std::optional<NumberedRun> run = numbered_run(campaign, options_.seed, row.number);
-    if (!run || !is_conclusive(row.outcome) || campaign.plans[run->plan].name != row.plan) continue;
+    if (!run || is_sweep(*run) || !is_conclusive(row.outcome) || campaign.plans[run->plan].name != row.plan) continue;
     run->seed = row.seed;
     filters_[run->build].observe_verdict(profiled(*run).profile.features, row.fingerprint);
   }
 }
 
 const ScheduledRun* RunScheduler::peek(std::uint64_t spare_bytes) {
-  for (; queue_.empty(); next_number_ += campaign_.builds.size()) {
+  // Without another endless plan, a sweep that waits or is complete would skip numbers forever.
+  constexpr int max_skipped = 1000;
+  const auto is_endless = [](const CampaignPlan& plan) { return plan.times == 0 && plan.file != sweep_scenario; };
+  const std::uint64_t first_number = next_number_;
+  for (int skipped = 0; queue_.empty(); next_number_ += campaign_.builds.size()) {
     if (!options_.shard.has(next_number_, campaign_.builds.size())) continue;
     const std::optional<NumberedRun> first = numbered_run(campaign_, options_.seed, next_number_);
     if (!first) return nullptr;
+    if (is_sweep(*first) && done_.upper_bound(next_number_) == done_.end() && ++skipped > max_skipped &&
+        std::ranges::none_of(campaign_.plans, is_endless)) {
+      next_number_ = first_number;
+      return nullptr;
+    }
     schedule_round(*first, spare_bytes);
   }
   return &queue_.front();
@@ -50,6 +62,8 @@ void RunScheduler::schedule_round(const NumberedRun& first, std::uint64_t spare_
     const std::string& target = campaign_.builds[run.build].target;
     if (done_.contains(run.number)) {
       begun_seeds[target] = done_.at(run.number);
+    } else if (is_sweep(run)) {
+      if (sweeps_.contains(run.build) && sweeps_.at(run.build).has_next()) queue_.push_back({.run = run});
     } else if (!options_.missing.contains(run.build)) {
       groups[target].push_back({.run = run});
     }
@@ -68,7 +82,7 @@ RunScheduler::Group RunScheduler::choose(const Group& original, std::uint64_t sp
   constexpr int max_skipped = 20, max_candidates = 24;
   constexpr double similar_enough = 0.75, too_different = 0.25;
   constexpr std::uint64_t stream = 0xb0d6e701;  // independent of the script's own choices
-  const auto& [run, profile] = original.front();
+  const auto& [run, profile, is_simulated] = original.front();
   if (profile.features.empty()) return original;
   nemesis::Draw random(run.seed ^ stream);
   const double chance = static_cast<double>(random.below(1000)) / 1000;
@@ -110,13 +124,14 @@ ScheduledRun RunScheduler::profiled(const NumberedRun& run) const {
   RunProfile profile = plan.fits.contains(run.build) ? plan.fits.at(run.build).profile(run.seed) : RunProfile();
   if (!campaign_.seeds.empty() || plan.times > 0) profile.features.clear();
   // The author of a file has chosen its size, and its weight in the campaign.
-  if (!is_generated_scenario(plan.file.native())) profile = {.features = profile.features, .faults = profile.faults};
+  if (!is_generated_scenario(plan.file.native()))
+    profile = {.features = profile.features, .faults = profile.faults, .suits_simulation = profile.suits_simulation};
   return {run, std::move(profile)};
 }
 
 std::optional<RunScheduler::Objection> RunScheduler::objection_to(const Group& group, double chance,
                                                                   std::uint64_t spare_bytes) {
-  for (const auto& [run, profile] : group) {
+  for (const auto& [run, profile, is_simulated] : group) {
     if (profile.disk_bytes > spare_bytes) {
       return Objection{run.build,
                        {"with more data than fits on the disk",
@@ -133,18 +148,41 @@ bool RunScheduler::has_slot_for(const RunProfile& profile) const {
     const auto alike = std::ranges::count_if(running_, [&](const auto& entry) { return entry.second.profile.*kind; });
     return profile.*kind && alike > 0 && (alike + 1) * slots_per_large_run > std::ssize(running_) + 1;
   };
-  // With few slots, a single long run exceeds its share, so the next one waits until the short runs have caught up.
-  const bool is_too_soon = profile.is_long && long_time_ * slots_per_large_run > long_time_ + short_time_;
-  return !is_crowded(&RunProfile::is_long) && !is_crowded(&RunProfile::is_heavy) && !is_too_soon;
+  // A long run waits until the short runs have had their share of the time, and must fit into the rest.
+  const std::chrono::nanoseconds long_time = long_time_ + profile.length;
+  const bool is_untimely = profile.is_long && (long_time * slots_per_large_run > long_time + short_time_ ||
+                                               profile.length > left_.value_or(campaign_.budget));
+  return !is_crowded(&RunProfile::is_long) && !is_crowded(&RunProfile::is_heavy) && !is_untimely;
+}
+
+bool RunScheduler::should_simulate(const ScheduledRun& next) {
+  if (campaign_.deterministic || is_sweep(next.run)) return true;
+  const std::uint64_t round = next.run.number - next.run.build;
+  if (std::exchange(round_, round) != round) round_is_simulated_ = simulation_credit_.count() > 0;
+  return round_is_simulated_ && next.profile.suits_simulation &&
+         campaign_.plans[next.run.plan].fits.at(next.run.build).can_simulate;
 }
 
 RunSpec RunScheduler::start(std::chrono::nanoseconds left) {
+  const std::chrono::nanoseconds elapsed = std::exchange(left_, left).value_or(left) - left;
+  const int capacity = options_.jobs > 0 ? std::min(options_.jobs, options_.cpus) : options_.cpus;
+  simulation_credit_ += elapsed * capacity / 2 - elapsed * simulations_;
+  ScheduledRun& next = running_[queue_.front().run.number] = queue_.front();
+  queue_.pop_front();
+  next.is_simulated = should_simulate(next);
+  simulations_ = std::ranges::count_if(running_, [](const auto& entry) { return entry.second.is_simulated; });
+  RunSpec spec = is_sweep(next.run) ? sweeps_.at(next.run.build).start(next.run.number) : spec_of(next);
+  if (next.is_simulated && !campaign_.deterministic)  // the batch multiplies this timeout
+    spec.limits.timeout = std::min(spec.limits.timeout, left + std::chrono::seconds(30)) / slowest_simulation;
+  return spec;
+}
+
+RunSpec RunScheduler::spec_of(const ScheduledRun& next) const {
   constexpr std::chrono::nanoseconds min_time = std::chrono::seconds(5);  // a shorter run would be inconclusive
   constexpr int long_factor = 6;
-  const auto& [run, profile] = running_[queue_.front().run.number] = queue_.front();
-  queue_.pop_front();
+  const auto& [run, profile, is_simulated] = next;
   const CampaignPlan& plan = campaign_.plans[run.plan];
-  if (campaign_.deterministic) left /= slowest_simulation;  // the time limit is virtual
+  std::chrono::nanoseconds left = left_.value() / (is_simulated ? slowest_simulation : 1);  // the time limit is virtual
   const bool fills_all_slots = options_.jobs > 0 && options_.jobs <= std::ssize(campaign_.builds);
   if (profile.is_long && fills_all_slots && !profile.features.empty())
     left = std::min(left, campaign_.budget / slots_per_large_run / std::ssize(campaign_.builds));
@@ -153,7 +191,9 @@ RunSpec RunScheduler::start(std::chrono::nanoseconds left) {
   std::optional<std::chrono::nanoseconds> time_limit;
   if (is_generated_scenario(plan.file.native()))
     time_limit = std::chrono::ceil<std::chrono::seconds>(std::max(min_time, std::min(left, most)));
-  RunSpec spec = plan.fits.at(run.build).source.run(run.seed, time_limit);
+  TestSource source = plan.fits.at(run.build).source;
+  source.request.deterministic = is_simulated;
+  RunSpec spec = source.run(run.seed, time_limit);
   spec.id = run.number;
   spec.limits.is_long = profile.is_long;
   spec.limits.is_heavy = profile.is_heavy;
@@ -161,12 +201,24 @@ RunSpec RunScheduler::start(std::chrono::nanoseconds left) {
   return spec;
 }
 
+void RunScheduler::interpret(std::uint64_t number, const std::filesystem::path& directory, RunOutcome& outcome) {
+  const ScheduledRun& ended = running_.at(number);
+  if (is_sweep(ended.run)) sweeps_.at(ended.run.build).finish(number, directory, outcome);
+  const bool has_met_limit = outcome.status == RunStatus::harness_failure && outcome.end != RunEnd::crashed;
+  if (!has_met_limit || !ended.is_simulated || campaign_.deterministic) return;
+  outcome.status = RunStatus::inconclusive;
+  outcome.reason =
+      outcome.end == RunEnd::hung ? "the simulation took too long" : "in deterministic mode: " + outcome.reason;
+}
+
 RunProfile RunScheduler::finish(std::uint64_t number, const RunOutcome& outcome) {
-  const auto [run, profile] = running_.extract(number).mapped();
+  const auto [run, profile, is_simulated] = running_.extract(number).mapped();
   if (outcome.results) {
-    (profile.is_long ? long_time_ : short_time_) += outcome.results->ended;
+    if (profile.is_long || !is_simulated || campaign_.deterministic)
+      (profile.is_long ? long_time_ : short_time_) += outcome.results->ended;
     if (!profile.is_long) ++short_runs_;
   }
+  if (is_sweep(run)) return profile;
   if (is_conclusive(outcome.status)) {
     filters_[run.build].observe_verdict(profile.features, options_.avoids_failures ? outcome.results->fingerprint : "");
   } else if (!outcome.saw_overload()) {  // otherwise the machine may be the cause

@@ -1,5 +1,5 @@
-// Spends a campaign's budget: decides which of its numbered runs (numbered_run.h) are executed, and for how long. Pure;
-// one thread.
+// Spends a campaign's budget: decides which of its numbered runs (numbered_run.h) are executed, for how long, and in
+// which mode. Only its sweeps touch files. One thread.
 //
 // If the FeatureFilter objects to a run, another seed of the same plan with about as many faults takes its number.
 // Skipping would favour the short and harmless scripts, which have the fewest features. For example, without io-error:
@@ -11,6 +11,9 @@
 // A number is skipped only if no seed is acceptable, or if a long or heavy generated script finds no room. A plan and a
 // seed still determine a run completely. Builds of the same target get the same runs, so that they stay comparable.
 // What the campaign asks for explicitly, with `seeds` or `times`, is always executed.
+//
+// If the campaign mixes modes, simulations get half of the time of the CPUs or jobs, so the cheaper mode gets more
+// runs.
 
 #pragma once
 
@@ -24,8 +27,10 @@
 #include <set>
 #include <vector>
 
+#include "harness/batch/machine_use.h"
 #include "harness/campaign/index/campaign_index.h"
 #include "harness/campaign/numbered_run.h"
+#include "harness/campaign/sweep/campaign_sweeps.h"
 #include "harness/run/run_outcome.h"
 
 namespace ordeal::harness {
@@ -37,11 +42,14 @@ struct SchedulerOptions {
   int jobs = 0;                     // as in BatchOptions
   bool avoids_failures = true;
   std::function<void(const AvoidedRun&)> avoided = [](const AvoidedRun&) {};
+  std::filesystem::path store{};  // for the journals of sweeps
+  int cpus = usable_cpus();
 };
 
 struct ScheduledRun {
   NumberedRun run{};
   RunProfile profile{};
+  bool is_simulated = false;  // known once it has started
 };
 
 class RunScheduler {
@@ -49,15 +57,19 @@ class RunScheduler {
   // The campaign must outlive it. `done`: the runs that ended before the campaign was resumed, by ascending number.
   RunScheduler(const Campaign& campaign, SchedulerOptions options, const std::vector<RunRow>& done = {});
 
-  // The run that start() would return; nullptr: the campaign has no more. A new run may use `spare_bytes` of the disk.
+  // The run that start() would return; nullptr: there is none for now. A new run may use `spare_bytes` of the disk.
   const ScheduledRun* peek(std::uint64_t spare_bytes = std::numeric_limits<std::uint64_t>::max());
   // Call it after peek() has returned a run. `left` is the rest of the budget. The id is the run's number.
   RunSpec start(std::chrono::nanoseconds left);
+  // Call it before finish(). A run is inconclusive if it has missed its point, or has met a limit of a simulation that
+  // the user did not ask for.
+  void interpret(std::uint64_t number, const std::filesystem::path& directory, RunOutcome& outcome);
   // Returns the profile of that run.
   RunProfile finish(std::uint64_t number, const RunOutcome& outcome);
 
   std::chrono::nanoseconds usual_length() const;  // the mean over the finished runs, apart from long generated scripts
   std::uint64_t reserved_bytes() const;           // of the disk, for the running runs
+  const CampaignSweeps& sweeps() const { return sweeps_; }
 
  private:
   using Group = std::vector<ScheduledRun>;  // one plan and seed on the builds of one target
@@ -71,6 +83,9 @@ class RunScheduler {
   Group with_seed(Group group, std::uint64_t seed) const;
   ScheduledRun profiled(const NumberedRun& run) const;
   std::optional<Objection> objection_to(const Group& group, double chance, std::uint64_t spare_bytes);
+  bool is_sweep(const NumberedRun& run) const { return campaign_.plans[run.plan].file == sweep_scenario; }
+  bool should_simulate(const ScheduledRun& next);
+  RunSpec spec_of(const ScheduledRun& next) const;
   bool has_slot_for(const RunProfile& profile) const;
 
   const Campaign& campaign_;
@@ -83,6 +98,12 @@ class RunScheduler {
   std::map<std::uint64_t, ScheduledRun> running_;
   std::chrono::nanoseconds long_time_{0}, short_time_{0};  // of the finished runs
   int short_runs_ = 0;
+  CampaignSweeps sweeps_;
+  std::optional<std::chrono::nanoseconds> left_;   // of the budget, at the last start
+  std::int64_t simulations_ = 0;                   // that were running then
+  std::chrono::nanoseconds simulation_credit_{0};  // their share so far, less what they have used
+  std::uint64_t round_ = 0;                        // the number of its first run
+  bool round_is_simulated_ = false;
 };
 
 }  // namespace ordeal::harness

@@ -42,6 +42,7 @@ class ModelCampaign : public testing::Test {
   void use(const PlanFit::Profile& profile) {
     const auto load = [](const TestRequest& request) {
       harness::Test test{.policy = {.time_limit_ns = request.time_limit.value_or(0s).count()}};
+      test.clock.is_simulated = request.deterministic;
       test.script.settings.seed = request.seed;
       return test;
     };
@@ -149,6 +150,44 @@ TEST_F(ModelCampaign, GivesALongRunInTheOnlySlotAQuarterOfTheBudgetAndContinuesI
   scheduler.peek();
   EXPECT_EQ(scheduler.start(1h).test.policy.time_limit_ns * 1ns, 15min);
   EXPECT_EQ(execute(5).size(), 5U);
+}
+
+TEST_F(ModelCampaign, StartsALongRunOnlyAfterShortRunsAndIfItFits) {
+  use([](std::uint64_t seed) { return RunProfile{.features = {{"any"}}, .is_long = seed % 2 == 0, .length = 100s}; });
+  for (const auto& [left, expected] : {std::pair(200s, 30), std::pair(90s, 50)}) {
+    RunScheduler scheduler(campaign_, options_);
+    int short_runs = 0;
+    for (; short_runs < 50 && !scheduler.peek()->profile.is_long; ++short_runs)
+      scheduler.finish(scheduler.start(left).id, outcome_with("", 10s));
+    EXPECT_EQ(short_runs, expected);
+  }
+}
+
+TEST_F(ModelCampaign, GivesEachModeHalfOfTheTimeIfTheBuildCanBeSimulated) {
+  use([](std::uint64_t) { return RunProfile{.suits_simulation = true}; });
+  options_.jobs = 1;
+  for (const auto& [can_simulate, cost, expected] :
+       {std::tuple(true, 1s, 500), std::tuple(true, 50s, 10), std::tuple(false, 1s, 0)}) {
+    campaign_.plans[0].fits[0].can_simulate = can_simulate;
+    RunScheduler scheduler(campaign_, options_);
+    int simulated = 0;
+    for (auto left = 1000s; left > 0s && scheduler.peek() != nullptr;) {
+      const RunSpec run = scheduler.start(left);
+      simulated += run.test.clock.is_simulated ? 1 : 0;
+      left -= run.test.clock.is_simulated ? cost : 10s;
+      RunOutcome error;
+      scheduler.interpret(run.id, "", error);
+      EXPECT_EQ(error.status == RunStatus::inconclusive, run.test.clock.is_simulated);
+      scheduler.finish(run.id, error);
+    }
+    EXPECT_EQ(simulated, expected);
+  }
+}
+
+TEST_F(ModelCampaign, EndsIfOnlyASweepIsLeftThatCannotRun) {
+  campaign_.plans[0].times = 5;
+  campaign_.plans.push_back({.file = sweep_scenario, .weight = 10});
+  EXPECT_EQ(execute(99).size(), 5U);
 }
 
 TEST_F(ModelCampaign, ReplacesARunThatDoesNotFitOnTheDisk) {

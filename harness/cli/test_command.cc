@@ -9,7 +9,9 @@
 #include "harness/batch/child_run.h"
 #include "harness/batch/import/test_importer.h"
 #include "harness/batch/suite.h"
+#include "harness/campaign/campaign_request.h"
 #include "harness/campaign/mutants/mutant_directory.h"
+#include "harness/campaign/sweep/run_sweep.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
@@ -30,6 +32,8 @@ struct TestFlags {
   Suite suite{};
   bool steps = false;
   unsigned count = 1;
+  bool sweeps = false, resumes = false;
+  std::string budget{}, shard{};
 
   Calibrator::Options calibrator() const {
     return {.given = calibration, .store = directory.empty() && !suite.is_matrix ? request.store : ""};
@@ -39,7 +43,37 @@ struct TestFlags {
   }
 };
 
+int sweep_scenarios(const TestFlags& flags, const std::vector<std::string>& names) {
+  SweepLimits limits{.batch = {.jobs = flags.suite.jobs}, .keeps_going = flags.request.keep_going};
+  if (!flags.budget.empty()) limits.budget = duration_of_flag("--budget", flags.budget, "90s or 8h");
+  SweepOptions options{.store = flags.request.store,
+                       .shard = shard_of(flags.shard),
+                       .resumes = flags.resumes,
+                       .tries_pairs = limits.budget.has_value()};
+  SweepSubject sweep;
+  TestImporter importer(flags.calibrator());
+  for (const std::string& name : names) {
+    TestRequest request = flags.request;
+    request.name = name;
+    if (is_generated_scenario(name)) request.seed = request.seed.value_or(0);  // so that --resume finds the sweep
+    const Test& test = sweep.test = importer.load(request);
+    if (name == random_scenario) {
+      if (!request.overrides.empty()) throw ConfigError("--set: a sweep of `random` chooses its own settings");
+      std::ranges::move(generate::short_scripts(test.seed(), test.target.target), std::back_inserter(sweep.scripts));
+    } else if (test.unsupported.empty()) {
+      sweep.scripts.push_back(generate::as_swept(test.script));
+    } else if (!flags.suite.may_skip) {
+      throw ConfigError(fmt::format("--sweep: the target cannot run {}: {}", name, test.unsupported));
+    }
+  }
+  remember_interruptions();
+  outlive_readers();
+  options.seed = sweep.test.seed();
+  return static_cast<int>(run_sweep(sweep, options, limits));
+}
+
 int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
+  if (flags.sweeps) return sweep_scenarios(flags, names);
   if (!flags.directory.empty() && names.size() > 1)
     throw ConfigError("--run-dir: a run directory holds a single run; name one scenario, or use --store");
   TestImporter importer(flags.calibrator());
@@ -68,6 +102,7 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
 }
 
 int run_with_summary(const TestFlags& flags) {
+  if (flags.sweeps) throw ConfigError("--sweep: a plan has too many points; use `ordeal scenario random --sweep`");
   if (flags.suite.is_matrix || flags.count > 1) return run_with_table(flags, {flags.request.name});
   outlive_readers();
   const auto output = flags.suite.json ? RunOptions::Output::json : RunOptions::Output::summary;
@@ -147,6 +182,17 @@ void add_test_flags(CLI::App& app, TestFlags& flags) {
   app.add_flag("--steps", flags.steps, "Print each step and fault, as a single run of a plan always does");
   app.add_flag("--json", flags.suite.json,
                "Print results.json on standard output; for several tests, an array of them");
+  app.add_flag("--sweep", flags.sweeps,
+               "Repeat a scenario deterministically, with one disturbance at each file operation, message and thread")
+      ->excludes("--run-dir", "--matrix", "--test-count", "--json", "--steps", "--time-limit");
+  app.add_option("--budget", flags.budget,
+                 "End a sweep after this time, and spend what is left on pairs of disturbances")
+      ->type_name("DURATION")
+      ->needs("--sweep");
+  app.add_option("--shard", flags.shard, "Run only this part of a sweep, such as 3/16")
+      ->type_name("K/N")
+      ->needs("--sweep");
+  app.add_flag("--resume", flags.resumes, "Skip what a sweep of this build has already tried")->needs("--sweep");
 }
 
 }  // namespace
@@ -182,6 +228,7 @@ Action declare_scenario(CLI::App& app) {
       "         ordeal scenario all\n"
       "         ordeal scenario all --matrix\n"
       "         ordeal scenario random --seed 7\n"
+      "         ordeal scenario random --sweep --budget 10m\n"
       "         ordeal scenario split-brain --steps --binary ./patched/raftd\n"
       "\nExit codes:\n"
       "  0    Every scenario passed (`all` skips scenarios that the target does not support)\n"

@@ -69,8 +69,9 @@ std::vector<std::string> own_scenarios(const Mutant& mutant) {
   return names;
 }
 
-ScoredPlan scored_plan(const std::string& name, const Mutant& mutant, const std::string& target, const fs::path& binary,
-                       TestImporter& importer) {
+ScoredPlan scored_plan(const std::string& name, const Mutant& mutant, const ScoreRequest& scoring,
+                       const fs::path& binary, TestImporter& importer) {
+  const std::string& target = scoring.target;
   const fs::path file = find_mutant_plan(name, config_directory()), kind = file.parent_path().filename();
   if (kind != "campaigns") {
     const TestRequest request{kind == "scenarios" ? TestFormat::scenario : TestFormat::plan, file, target, binary, 1};
@@ -86,6 +87,7 @@ ScoredPlan scored_plan(const std::string& name, const Mutant& mutant, const std:
   campaign.builds = {{.target = target}};
   leave_out_unsupported(campaign, [](const std::string&) {});
   fit_campaign(campaign, 0, binary, importer);
+  try_simulation(campaign, 0, fs::path(scoring.store) / fmt::format("simulation-trial-{}", ::getpid()));
   return {.campaign = campaign};
 }
 
@@ -104,8 +106,7 @@ Experiment experiment_of(const ScoreRequest& flags, Seconds budget, TestImporter
     }
     if (plans.empty()) plans = {build.plan};
     MutantSeed trial{.name = build.name, .plans = {}, .budget = budget};
-    for (const std::string& plan : plans)
-      trial.plans.push_back(scored_plan(plan, build, flags.target, binary, importer));
+    for (const std::string& plan : plans) trial.plans.push_back(scored_plan(plan, build, flags, binary, importer));
     // Together, the seeds of `clean` run every plan at least once.
     if (binary.empty()) trial.min_runs = (static_cast<int>(plans.size()) + flags.seeds - 1) / flags.seeds;
     for (; std::cmp_less_equal(trial.seed, flags.seeds); ++trial.seed) {

@@ -24,14 +24,18 @@ bool may_repeat(const MutantSeed& trial) {
 
 using Schedulers = std::map<const ScoredPlan*, RunScheduler>;  // for the plans that are campaigns
 
-Schedulers schedulers_of(MutantSeed& trial, int jobs) {
+Schedulers schedulers_of(MutantSeed& trial, const ScoringOptions& options) {
   Schedulers schedulers;
   for (ScoredPlan& plan : trial.plans) {
     if (!plan.campaign) continue;
     plan.campaign->budget = std::chrono::duration_cast<std::chrono::nanoseconds>(trial.budget);
     // A mutant has one bug, so the runs in which it crashes are the likeliest to prove that bug.
-    schedulers.try_emplace(&plan, *plan.campaign,
-                           SchedulerOptions{.seed = trial.seed, .jobs = jobs, .avoids_failures = false});
+    schedulers.try_emplace(
+        &plan, *plan.campaign,
+        SchedulerOptions{.seed = trial.seed,
+                         .jobs = options.batch.jobs,
+                         .avoids_failures = false,
+                         .store = options.directory / trial.name / fmt::format("seed-{}", trial.seed)});
   }
   return schedulers;
 }
@@ -88,7 +92,7 @@ bool count_run(MutantSeed& trial, const RunSpec& run, const RunOutcome& outcome)
 // `trials` is a single search, or contains none.
 void run_together(std::span<MutantSeed> trials, const ScoringOptions& options) {
   const auto began = std::chrono::steady_clock::now();
-  Schedulers schedulers = schedulers_of(trials.front(), options.batch.jobs);
+  Schedulers schedulers = schedulers_of(trials.front(), options);
   struct Started {
     MutantSeed* trial;
     const ScoredPlan* plan;
@@ -120,10 +124,13 @@ void run_together(std::span<MutantSeed> trials, const ScoringOptions& options) {
     }
     return std::nullopt;
   };
-  const auto finished = [&](const RunSpec& run, const RunOutcome& outcome) {
+  const auto finished = [&](const RunSpec& run, RunOutcome outcome) {
     const auto [trial, plan, number] = started[run.id];
     --trial->running;
-    if (plan->campaign) schedulers.at(plan).finish(number, outcome);
+    if (plan->campaign) {
+      schedulers.at(plan).interpret(number, run.directory, outcome);
+      schedulers.at(plan).finish(number, outcome);
+    }
     if (!trial->is_finished) update(*trial, count_run(*trial, run, outcome));
   };
   const auto should_stop = [&] {

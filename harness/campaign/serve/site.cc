@@ -10,6 +10,7 @@
 #include "harness/campaign/serve/pages.h"
 #include "harness/campaign/serve/served_file.h"
 #include "harness/campaign/summary/campaign_summary.h"
+#include "harness/campaign/sweep/campaign_sweeps.h"
 
 namespace ordeal::harness {
 namespace {
@@ -33,7 +34,8 @@ bool is_of_a_campaign(const std::filesystem::path& folder) {
 }
 
 bool is_campaign_page(const std::string& name) {
-  return name == "campaign.html" || (name.starts_with("coverage-") && name.ends_with(".html"));
+  return name == "campaign.html" ||
+         ((name.starts_with("coverage-") || name.starts_with(sweep_page_prefix)) && name.ends_with(".html"));
 }
 
 // The folder of the run that `path` belongs to; empty: none. Apart from runs and campaigns nothing in a store is shown,

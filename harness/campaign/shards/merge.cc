@@ -10,6 +10,7 @@
 
 #include "harness/campaign/coverage/coverage_report.h"
 #include "harness/campaign/shards/move_directory.h"
+#include "harness/campaign/sweep/campaign_sweeps.h"
 #include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
@@ -154,7 +155,8 @@ std::vector<fs::path> remnants_of(const Part& part) {
   std::vector<fs::path> remnants;
   std::error_code no_run_began;
   for (const fs::directory_entry& entry : fs::directory_iterator(part.store / part.campaign.folder, no_run_began)) {
-    if (names.contains(entry.path().stem())) remnants.push_back(entry.path());
+    if (names.contains(entry.path().stem()) || entry.path().stem().string().starts_with(sweep_page_prefix))
+      remnants.push_back(entry.path());
   }
   return remnants;
 }

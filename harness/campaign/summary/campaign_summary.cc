@@ -12,6 +12,7 @@
 
 #include "checker/coverage/situations.h"
 #include "harness/campaign/summary/regressions.h"
+#include "harness/campaign/sweep/campaign_sweeps.h"
 
 namespace ordeal::harness {
 namespace {
@@ -188,6 +189,7 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
     if (!curve.behaviors.empty()) night.curves.push_back(std::move(curve));
   }
   night.code_coverage = index.code_coverage(campaign.id);
+  night.sweeps = sweep_pages_in(index.store() / night.campaign.folder);
   night.plans = tally_plans(runs);
   std::vector<TestedCommit> commits;
   for (const CampaignRow& other : index.nights(campaign.name, most_nights)) {

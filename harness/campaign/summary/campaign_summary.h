@@ -42,6 +42,10 @@ struct PlanTally {
   std::uint64_t failed = 0, passed = 0, inconclusive = 0;  // harness failures count as inconclusive
 };
 
+struct SweepPage {
+  std::string file, headline;
+};
+
 struct CampaignSummary {
   CampaignRow campaign{};
   int passed = 0, failed = 0, silent = 0;
@@ -62,6 +66,7 @@ struct CampaignSummary {
   std::vector<Problem> recorded_problems{};        // outcome_of() adds those that follow from the runs
   std::vector<AvoidedFeature> avoided{};
   std::vector<PlanTally> plans{};  // those with the most failed runs first
+  std::vector<SweepPage> sweeps{};
 
   int new_failures() const;  // how many groups are new
 };

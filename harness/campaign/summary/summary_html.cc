@@ -80,7 +80,9 @@ Markup counts_table(const std::vector<CoverageRow>& counts, const char* what, co
 Markup coverage(const CampaignSummary& night) {
   Markup curves;
   for (const BehaviorCurve& curve : night.curves) curves += curve_html(curve);
-  TemplateList builds;
+  TemplateList builds, sweeps;
+  for (const SweepPage& page : night.sweeps)
+    sweeps.push_back({{"headline", page.headline}, {"page", hyperlink(page.file, "Details")}});
   for (const BuildCoverage& build : night.code_coverage) {
     const std::string totals = totals_text(build.totals);
     builds.push_back({{"build", build.name},
@@ -89,6 +91,7 @@ Markup coverage(const CampaignSummary& night) {
   }
   return render("campaign.html#coverage", {{"workloads", fmt::to_string(fmt::join(night.workloads, ", "))},
                                            {"builds", builds},
+                                           {"sweeps", sweeps},
                                            {"curves", curves},
                                            {"assertions", assertion_table(night)},
                                            {"operations", counts_table(night.operations, "operation", "invoked", "ok")},

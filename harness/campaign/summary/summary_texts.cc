@@ -9,6 +9,7 @@
 
 #include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
+#include "harness/campaign/numbered_run.h"
 #include "harness/campaign/summary/outcome.h"
 #include "harness/campaign/summary/summary_reports.h"
 #include "harness/report/junit.h"
@@ -51,6 +52,14 @@ std::vector<std::string> never_worked(const CampaignSummary& night) {
   return kinds;
 }
 
+// The generator needs about this many runs to try each of its activities once.
+bool is_too_short(const CampaignSummary& night) {
+  constexpr std::uint64_t min_runs = 20;
+  std::uint64_t runs = 0;
+  for (const PlanTally& row : night.plans) runs += row.plan == sweep_scenario ? 0 : row.passed + row.failed;
+  return defines_search(night.campaign.definition) && runs < min_runs;
+}
+
 // `quote` escapes the text of the problem.
 std::string headline_with(const CampaignSummary& night, std::string (*quote)(const std::string&)) {
   constexpr std::size_t longest_problem = 500;
@@ -77,6 +86,7 @@ std::string headline_with(const CampaignSummary& night, std::string (*quote)(con
               : fmt::format("; {} passed", counted(static_cast<std::uint64_t>(night.passed), "run"));
   if (night.silent > 0) text += fmt::format(", {} inconclusive", night.silent);
   if (!night.harness_failures.empty()) text += ", " + counted(night.harness_failures.size(), "harness failure");
+  if (fresh == 0 && problems.empty() && is_too_short(night)) text += "; too short to mean much";
   if (const std::vector<std::string> kinds = never_worked(night); !kinds.empty())
     text += "; never worked: " + quote(for_terminal(fmt::to_string(fmt::join(kinds, ", "))));
   return text;
@@ -188,6 +198,7 @@ std::string failed_plans_markdown(const CampaignSummary& night) {
 
 std::string coverage_markdown(const CampaignSummary& night) {
   std::string text;
+  for (const SweepPage& page : night.sweeps) text += fmt::format("- {}\n", plain_or_code(page.headline, " ,.:-"));
   for (const BehaviorCurve& curve : night.curves) text += fmt::format("- {}\n", curve_summary(curve));
   if (const std::string summary = assertion_summary(night); !summary.empty()) text += "- " + summary + "\n";
   for (const BuildCoverage& build : night.code_coverage) {
@@ -297,7 +308,9 @@ std::string to_json(const CampaignSummary& night) {
                      {"longest_stall_s", row.longest_stall_s},
                      {"first_verdict_s", row.first_verdict_s}});
   }
-  json::array plans, workloads;
+  json::array plans, workloads, sweeps;
+  for (const SweepPage& page : night.sweeps)
+    sweeps.push_back({{"headline", valid_utf8(page.headline)}, {"page", valid_utf8(page.file)}});
   for (const PlanTally& row : night.plans) {
     plans.push_back({{"plan", valid_utf8(row.plan)},
                      {"build", valid_utf8(row.build)},
@@ -321,6 +334,7 @@ std::string to_json(const CampaignSummary& night) {
                         {"load_s", night.load_s},
                         {"failures", std::move(failures)},
                         {"plans", std::move(plans)},
+                        {"sweeps", std::move(sweeps)},
                         {"avoided", json_of(night.avoided)},
                         {"silent_runs", std::move(silent)},
                         {"harness_failures", std::move(harness_failures)},

@@ -148,6 +148,69 @@ TEST_F(DeterministicMode, WritesARegressionTestThatFailsWithOtherSeedsUntilTheFi
   EXPECT_TRUE(contains(ordeal({"report", "run", "--bundle"}).out, "regression.yaml"));
 }
 
+TEST_F(DeterministicMode, SweepsFindAnEarlyAcknowledgementAndPassItsCorrectTwin) {
+  write_all(folder_ / "steps.yaml",
+            "{name: steps, description: x, steps: [await: {leader: L}, invoke: {at: L, write: 1}]}");
+  const fs::path mutant = fs::path(ORDEAL_PROGRAM).replace_filename("raftd-mutant-follower-ack-before-fsync");
+  const Finished broken = ordeal({"scenario", "./steps.yaml", "--sweep", "--binary", mutant});
+  ASSERT_EQ(broken.exit_code, 1) << broken.out << broken.err;
+  ASSERT_TRUE(has_parts(broken.out, {" in real time", "ordeal replay store/sweeps/"}));
+  const std::string rest = broken.out.substr(broken.out.find("store/sweeps/"));
+  EXPECT_EQ(ordeal({"scenario", rest.substr(0, rest.find('\n')) + "/scenario.yaml", "--deterministic"}).exit_code, 0);
+}
+
+TEST_F(DeterministicMode, SweepsCompleteWhatAShardHasLeftEvenOnASingleNode) {
+  write_all(folder_ / "steps.yaml", "{name: steps, description: x, nodes: 1, steps: [invoke: {at: n1, write: 1}]}");
+  EXPECT_TRUE(contains(ordeal({"scenario", "./steps.yaml", "--sweep", "--shard=1/2"}).out, "To try the rest"));
+  const Finished correct = ordeal({"scenario", "./steps.yaml", "--sweep", "--resume"});
+  EXPECT_EQ(correct.exit_code, 0) << correct.err;
+  EXPECT_TRUE(contains(correct.out, "raftd recovered from each"));
+}
+
+TEST_F(DeterministicMode, LetsACampaignContinueTheSweepOfTheNightBefore) {
+  write_all(folder_ / "night.yaml", "name: night\ndeterministic: yes\nplans: [{scenario: sweep, times: 3}]\n");
+  for (const char* seed : {"--seed=1", "--seed=2"}) {
+    const Finished night = ordeal({"campaign", "./night.yaml", seed});
+    EXPECT_EQ(night.exit_code, 0) << night.err;
+    EXPECT_TRUE(has_parts(night.out, {"3 runs passed\n", "Sweep: ", "Some points are unknown"}));
+  }
+  const fs::path sweep = *fs::directory_iterator(folder_ / "store/sweeps");
+  EXPECT_TRUE(has_parts(read_all(sweep / "night-build-1-shard-1-of-1.jsonl"),
+                        {"0; listing each thread", "1; listing each thread"}));
+}
+
+TEST_F(DeterministicMode, HoldsOnlyWhatHasReachedAPoint) {
+  write_all(folder_ / "steps.yaml", R"(name: steps
+description: x
+nodes: 2
+knobs: {timing: slow}
+steps:
+  - await: {leader: L, followers: [F]}
+  - invoke: {at: L, write: 1}
+  - stall: {as: sync, nodes: F, when: {file-operation: "sync wal-#.log", at: F}}
+  - invoke: {at: L, write: 2, timeout: 100ms, expect: info}
+  - assume: F.role == "follower"
+  - heal: sync
+  - invoke: {at: L, write: 3, timeout: 100ms}
+  - stall: {as: thread, nodes: F, when: {thread: 1 after futex, at: F}}
+  - invoke: {at: L, write: 4, timeout: 100ms, expect: info}
+  - assume: F.role == "follower"
+  - heal: thread
+  - stall: {as: connection, nodes: F, when: {message: "", from: L, at: F}}
+  - invoke: {at: L, write: 5, timeout: 100ms, expect: info}
+  - heal: connection
+  - invoke: {at: L, write: 6}
+  - send: {as: W, at: L, write: 8, when: {file-operation: "", at: F}}
+  - sleep: 100ms
+  - invoke: {at: L, cas: [6, 7]}
+  - receive: {to: W}
+  - invoke: {at: L, cas: [8, 9]}
+)");
+  const Finished run = ordeal({"scenario", "./steps.yaml", "--deterministic", "--steps"});
+  EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
+  EXPECT_TRUE(contains(ordeal({"scenario", "./steps.yaml"}).err, "cannot be seen in real time"));
+}
+
 TEST_F(DeterministicMode, LetsACampaignReportAFailureInBothModes) {
   write_target("rm -f data/*");
   write_all(folder_ / "night.yaml", "name: night\nplans: [{scenario: ./steps.yaml}]\nseeds: [1]\nreplays: 2\n");

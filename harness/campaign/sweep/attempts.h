@@ -1,0 +1,44 @@
+// Turns the points of a script into the runs of a sweep, in the order that finds bugs soonest. Pure; any thread.
+//
+// The class of a point is its node, its name, and the name of that node's previous point. Each class is tried once
+// before any is tried twice, and within each such round, a class comes later if other nodes or scripts have it too:
+//
+//   point   write wal   sync wal   write wal   sync wal   write wal   rename meta
+//   round   1           1          1           2          2           1
+//
+// The kinds of disturbance take turns. Heartbeats and idle loops repeat without end, so messages and threads are folded
+// after three rounds. File operations are never folded.
+
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "harness/spec/generate/swept_script.h"
+#include "nemesis/inject/point.h"
+
+namespace ordeal::harness {
+
+struct SweepAttempt {
+  std::size_t script = 0;
+  std::vector<generate::Disturbance> disturbances{};
+  std::size_t round = 0;
+  std::string context{};  // the class, without its node
+
+  bool is_survey() const { return disturbances.back().kind == generate::Disturbance::Kind::none; }
+  std::string key() const;  // unique within a sweep
+};
+
+struct SurveyedAttempts {
+  std::vector<SweepAttempt> attempts{};
+  std::size_t folded = 0;  // points
+};
+
+// Replaces the last disturbance of the survey with each disturbance at each point that it has listed.
+SurveyedAttempts attempts_after(const SweepAttempt& survey, const std::vector<nemesis::Point>& points,
+                                const script::Names& voters, const Target& target);
+
+void sort_by_novelty(std::vector<SweepAttempt>& attempts, std::uint64_t seed);
+
+}  // namespace ordeal::harness

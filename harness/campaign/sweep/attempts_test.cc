@@ -1,0 +1,106 @@
+#include "harness/campaign/sweep/attempts.h"
+
+#include <gmock/gmock.h>
+
+#include <fstream>
+#include <set>
+
+#include "harness/campaign/sweep/sweep_report.h"
+#include "harness/record/directory/test.h"
+#include "nemesis/inject/testing/temporary_directory.h"
+
+namespace ordeal::harness {
+namespace {
+
+SurveyedAttempts attempts_on_raftd(nemesis::EventKind kind, const std::vector<nemesis::Point>& points) {
+  return attempts_after({0, {generate::survey_of(kind)}}, points, {"L", "F", "G"},
+                        load_target("raftd", ORDEAL_CONFIGS));
+}
+
+TEST(SweepAttempts, FoldAnIdleLoopButNoFileOperation) {
+  const std::vector<nemesis::Point> loop(10, {"L", "write log"});
+  EXPECT_EQ(attempts_on_raftd(nemesis::EventKind::thread, loop).folded, 6U);
+  std::set<std::int64_t> counts;
+  for (const SweepAttempt& attempt : attempts_on_raftd(nemesis::EventKind::file_operation, loop).attempts)
+    counts.insert(attempt.disturbances.back().point.count);
+  EXPECT_THAT(counts, ::testing::ElementsAre(1, 2, 3, 4, 5, 6, 7, 8, 9, 10));
+}
+
+TEST(SweepAttempts, TryEachClassBeforeASecondPointOfAny) {
+  const auto surveyed = attempts_on_raftd(nemesis::EventKind::thread, {{"L", "a"}, {"L", "a"}, {"L", "a"}, {"L", "b"}});
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    std::vector<SweepAttempt> attempts = surveyed.attempts;
+    sort_by_novelty(attempts, seed);
+    ASSERT_EQ(attempts.size(), 4U);
+    EXPECT_EQ(attempts.back().key(), "0; stall at thread 3 \"a\" at L");
+  }
+}
+
+TEST(SweepAttempts, AreScenariosThatTheirTargetSupports) {
+  for (const char* name : {"raftd", "etcd", "consul"}) {
+    const harness::Test subject{.target = load_target_file(name, ORDEAL_CONFIGS)};
+    const Target& target = subject.target.target;
+    const std::vector<generate::SweptScript> scripts = generate::short_scripts(1, target);
+    EXPECT_GE(scripts.size(), 10U);
+    for (const generate::SweptScript& swept : scripts) {
+      const nemesis::Event sync{nemesis::EventKind::file_operation, 1, nemesis::Place::named, swept.voters[0],
+                                "sync #"},
+          message{nemesis::EventKind::message, 2, nemesis::Place::named, swept.voters[1], "9 bytes", swept.voters[2]};
+      for (const nemesis::Event& point : {sync, message}) {
+        for (const generate::Disturbance& one : generate::disturbances_at(point, swept.voters, target))
+          EXPECT_EQ(with_script(subject, disturbed(swept, {one}, target)).unsupported, "") << name << swept.name;
+      }
+    }
+  }
+}
+
+TEST(SweepReports, ClaimCompletenessOnlyIfEverySurveyAndAttemptHasPassed) {
+  const SweepAttempt survey{0, {generate::survey_of(nemesis::EventKind::thread)}},
+      attempt{0, {{generate::Disturbance::Kind::stall, {}}}};
+  const SweepResult good, bad{.status = static_cast<int>(RunStatus::failed), .reason = "<b>lost"},
+      open{.status = static_cast<int>(RunStatus::inconclusive)};
+  using Case = std::tuple<const SweepResult*, const SweepResult*, ExitCode>;
+  for (const auto& [surveyed, last, code] :
+       {Case{&good, &good, ExitCode::valid}, Case{&good, nullptr, ExitCode::valid}, Case{&good, &open, ExitCode::valid},
+        Case{&good, &bad, ExitCode::violated}, Case{&bad, &good, ExitCode::violated},
+        Case{&open, &good, ExitCode::inconclusive}, Case{nullptr, &good, ExitCode::inconclusive}}) {
+    SweepReport report{.activities = {{"election"}}};
+    report.count(survey, surveyed);
+    for (const SweepResult* result : {&good, &good, last}) report.count(attempt, result);
+    EXPECT_EQ(report.exit_code(), code);
+    EXPECT_EQ(report.headline().starts_with("All 3 "), surveyed == &good && last == &good) << report.headline();
+    EXPECT_EQ(report.html().find("&lt;b&gt;lost") != std::string::npos, code == ExitCode::violated);
+  }
+}
+
+TEST(SweepJournals, RepeatOneAttemptOfEachFailureThatHasNoRunDirectory) {
+  const nemesis::TemporaryDirectory directory;
+  const std::filesystem::path file = directory.path() / "1.jsonl";
+  create_directory(directory.path() / "kept");
+  constexpr int failed = static_cast<int>(RunStatus::failed);
+  for (const SweepResult& result : std::vector<SweepResult>{{"a", failed, "", "lost", "deleted"},
+                                                            {"b", failed, "", "lost"},
+                                                            {"c", failed, "", "stale"},
+                                                            {"d", failed, "", "stale", "kept"},
+                                                            {"e"}})
+    SweepJournal(file, /*resumes=*/true).add(result);
+  const SweepJournal journal(file, /*resumes=*/true);
+  for (const std::string key : {"a", "b", "c", "d", "e"}) EXPECT_EQ(journal.must_repeat(key), key == "a") << key;
+}
+
+TEST(SweepJournals, ResumeAllShardsAndSurviveATornLine) {
+  const nemesis::TemporaryDirectory directory;
+  const std::filesystem::path own = directory.path() / "1.jsonl";
+  SweepJournal(directory.path() / "2.jsonl", /*resumes=*/false).add({"of another shard"});
+  SweepJournal(own, /*resumes=*/false).add({"before"});
+  std::ofstream(own, std::ios::app) << R"({"key":"torn)";
+  SweepJournal(own, /*resumes=*/true).add({"after"});
+  for (const char* key : {"of another shard", "before", "after"})
+    EXPECT_NE(SweepJournal(own, /*resumes=*/true).find(key), nullptr) << key;
+  const SweepJournal fresh(own, /*resumes=*/false);
+  EXPECT_EQ(fresh.find("before"), nullptr);
+  EXPECT_THROW(SweepJournal(own, /*resumes=*/true), std::runtime_error);
+}
+
+}  // namespace
+}  // namespace ordeal::harness

@@ -1,0 +1,52 @@
+#include "harness/campaign/sweep/campaign_sweeps.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/record/directory/run_directory.h"
+
+namespace ordeal::harness {
+
+CampaignSweeps open_sweeps(const Campaign& campaign, SweepOptions options) {
+  CampaignSweeps sweeps;
+  for (const CampaignPlan& plan : campaign.plans) {
+    for (const auto& [build, fit] : plan.fits) {
+      if (plan.file != sweep_scenario || !fit.can_simulate) continue;
+      TestRequest request = fit.source.request;
+      request.seed = 0;  // the same scripts in every campaign, so that each continues the one before
+      const Test test = fit.source.load(request);
+      options.owner = fmt::format("{}-build-{}", campaign.name, build + 1);
+      sweeps.try_emplace(build, SweepSubject{test, generate::short_scripts(test.seed(), test.target.target)}, options);
+    }
+  }
+  return sweeps;
+}
+
+void write_sweep_pages(const Campaign& campaign, const CampaignSweeps& sweeps, const Shard& shard,
+                       const std::filesystem::path& directory) {
+  for (const auto& [build, sweep] : sweeps) {
+    SweepReport report = sweep.report();
+    for (auto& [fingerprint, failure] : report.failures)
+      failure.result.run.clear();  // the campaign's page has the links
+    const std::string stem = directory / fmt::format("{}{}-{}", sweep_page_prefix, build + 1, shard.k);
+    std::string title = "Sweep";
+    if (campaign.builds.size() > 1) title += " of " + campaign.builds[build].name;
+    if (shard.n > 1) title += fmt::format(", shard {}", shard.k);
+    write_file(stem + ".html", report.html());
+    write_file(stem + ".txt", title + ": " + report.headline());
+  }
+}
+
+std::vector<SweepPage> sweep_pages_in(const std::filesystem::path& directory) {
+  std::vector<SweepPage> pages;
+  std::error_code was_deleted;
+  for (const std::filesystem::path& file : std::filesystem::directory_iterator(directory, was_deleted)) {
+    if (file.stem().string().starts_with(sweep_page_prefix) && file.extension() == ".txt")
+      pages.push_back({file.stem().string() + ".html", read_file(file)});
+  }
+  std::ranges::sort(pages, {}, &SweepPage::file);
+  return pages;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,78 @@
+#include "harness/campaign/sweep/run_sweep.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/batch/trial.h"
+#include "harness/run/simulated_run.h"
+#include "harness/text/quantities.h"
+#include "os/log.h"
+
+namespace ordeal::harness {
+namespace {
+
+void show_sweep_progress(const SweepReport& report, std::chrono::nanoseconds spent, std::size_t runs,
+                         const std::optional<std::chrono::nanoseconds>& budget) {
+  if (report.singles.total == 0) return os::log_info("listing the points: {} left", counted(report.gaps.size(), "run"));
+  const std::chrono::nanoseconds estimate = spent / runs * (report.singles.total - report.singles.tried);
+  const auto left = std::max<std::chrono::nanoseconds>(budget ? *budget - spent : estimate, std::chrono::seconds(1));
+  os::log_info("{} About {} left.", report.headline(), duration_text(left));
+}
+
+void execute_sweep(Sweep& sweep, const SweepLimits& limits) {
+  using Clock = std::chrono::steady_clock;
+  constexpr int max_kept = 3;  // for each fingerprint, and for each other way not to pass
+  const Clock::time_point began = Clock::now();
+  Clock::time_point shown = began;
+  std::map<std::pair<RunStatus, std::string>, int> kept;
+  std::size_t started = 0;
+  bool must_stop = false;
+  const auto next = [&](std::size_t) {
+    return sweep.has_next() ? std::optional(sweep.start(started++)) : std::nullopt;
+  };
+  const auto finished = [&](const RunSpec& run, RunOutcome outcome) {
+    const bool has_failed = outcome.status == RunStatus::failed;
+    const bool is_surplus = outcome.status != RunStatus::passed &&
+                            ++kept[{outcome.status, has_failed ? outcome.results->fingerprint : ""}] > max_kept;
+    sweep.finish(run.id, is_surplus ? "" : run.directory, outcome);
+    if (is_surplus || outcome.status == RunStatus::passed) std::filesystem::remove_all(run.directory);
+    must_stop |= !limits.keeps_going && (has_failed || outcome.status == RunStatus::harness_failure);
+    if (Clock::now() < shown + std::chrono::seconds(20)) return;
+    shown = Clock::now();
+    show_sweep_progress(sweep.report(), shown - began, started, limits.budget);
+  };
+  run_batch({.next = next, .finished = finished, .should_stop = [&] { return must_stop; }},
+            limits.budget ? limits.batch.within(*limits.budget) : limits.batch);
+}
+
+std::optional<Rate> repeat_in_real_time(Test test, const RunDirectory& run, const BatchOptions& batch) {
+  test.clock = {};
+  os::log_info("repeating a failure in real time");
+  const Rate rate = trial(test, results_in(run), {.batch = batch, .directory = run.path() / "real-time", .times = 3})
+                        .among_conclusive();
+  return rate.runs > 0 ? std::optional(rate) : std::nullopt;
+}
+
+}  // namespace
+
+ExitCode run_sweep(const SweepSubject& subject, const SweepOptions& options, const SweepLimits& limits) {
+  for (const generate::SweptScript& swept : subject.scripts) require_simulation_of(swept.script);
+  Sweep sweep(subject, options);
+  execute_sweep(sweep, limits);
+  SweepReport report = sweep.report();
+  for (auto& [fingerprint, failure] : report.failures) {
+    const auto needs_simulation = [](const auto& one) { return one.point.kind == nemesis::EventKind::thread; };
+    const RunDirectory run(sweep.directory() / failure.result.run);
+    if (std::ranges::none_of(failure.first.disturbances, needs_simulation) && exists(run.results()))
+      failure.in_real_time = repeat_in_real_time(subject.test_of(failure.first), run, limits.batch);
+  }
+  write_file(sweep.directory() / "sweep.html", report.html());
+  fmt::print("{}", report.text(sweep.directory()));
+  if (report.singles.tried < report.singles.total)
+    fmt::print("To try the rest, repeat this command with --resume{}.\n",
+               report.failures.empty() ? "" : " --keep-going");
+  return worse(report.exit_code(), interrupted() ? ExitCode::inconclusive : ExitCode::valid);
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,67 @@
+// Hands out the runs of a sweep, and records their outcomes. First it lists the points of each script, then it disturbs
+// each point, and then it tries pairs. Its journal is named after the build, the target, the scripts and ordeal itself,
+// so it resumes only results that are still true. One thread.
+
+#pragma once
+
+#include <deque>
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/batch/run_spec.h"
+#include "harness/campaign/numbered_run.h"
+#include "harness/campaign/sweep/sweep_report.h"
+
+namespace ordeal::harness {
+
+struct SweepSubject {
+  Test test{};  // its target and build
+  std::vector<generate::SweptScript> scripts{};
+
+  Test test_of(const SweepAttempt& attempt) const;  // throws ConfigError
+};
+
+struct SweepOptions {
+  std::filesystem::path store;
+  std::string owner = "scenario";  // sweeps with different owners or shards may run at the same time
+  std::uint64_t seed = 0;          // of the order
+  Shard shard{};
+  bool resumes = true;
+  bool tries_pairs = true;
+};
+
+class Sweep {
+ public:
+  Sweep(SweepSubject subject, SweepOptions options);  // throws as SweepJournal does
+
+  const std::filesystem::path& directory() const { return directory_; }
+
+  bool has_next();                // false: it is complete, or waits for a list of points
+  RunSpec start(std::size_t id);  // after has_next(); the run's directory is a suggestion
+  // A pass counts only if the disturbance has happened, so this may make the outcome inconclusive.
+  void finish(std::size_t id, const std::filesystem::path& run, RunOutcome& outcome);
+
+  SweepReport report() const;
+
+ private:
+  bool advance();
+  void enqueue_surveys(const SweepAttempt& earlier);
+  void enqueue(const SweepAttempt& attempt);
+  std::vector<SweepAttempt> attempts_from(const std::vector<SweepAttempt>& surveys);
+
+  const SweepSubject subject_;
+  const SweepOptions options_;
+  const std::filesystem::path directory_;
+  SweepJournal journal_;
+  std::vector<SweepReport::Activity> activities_;
+  std::vector<SweepAttempt> attempts_;  // all that are known, including surveys and those of other shards
+  std::vector<SweepAttempt> surveys_;   // whose points have not become attempts yet
+  // Positions in attempts_:
+  std::deque<std::size_t> queue_;
+  std::map<std::size_t, std::size_t> running_;  // by id
+  std::size_t next_to_pair_ = 0;
+};
+
+}  // namespace ordeal::harness

@@ -1,0 +1,146 @@
+#include "harness/campaign/sweep/sweep_report.h"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "harness/report/table.h"
+#include "harness/spec/schema/shell_word.h"
+#include "harness/text/quantities.h"
+#include "harness/text/terminal_text.h"
+
+namespace ordeal::harness {
+namespace {
+
+std::string attempt_words(const SweepReport& report, const SweepAttempt& attempt) {
+  std::string text = report.activities[attempt.script].name;
+  for (const generate::Disturbance& disturbance : attempt.disturbances) text += "; " + to_string(disturbance);
+  return text;
+}
+
+std::string frequency_words(const SweepReport::Failure& failure) {
+  const std::string text = "seen in " + counted(failure.runs, "run");
+  if (!failure.in_real_time) return text;
+  return fmt::format("{}, and in {} of {} in real time", text, failure.in_real_time->failed,
+                     failure.in_real_time->runs);
+}
+
+ReportTable activity_table(const SweepReport& report) {
+  ReportTable table{.columns = {{"activity"}}};
+  for (const char* name : {"points", "folded", "attempts", "tried", "failed", "inconclusive"})
+    table.columns.push_back({name, "number"});
+  for (const auto& [name, points, folded, all, by_kind] : report.activities) {
+    table.add({for_terminal(name), grouped(points), grouped(folded), grouped(all.total), grouped(all.tried),
+               grouped(all.failed), grouped(all.inconclusive)},
+              all.failed > 0 ? "bad" : "");
+  }
+  return table;
+}
+
+ReportTable disturbance_table(const SweepReport& report) {
+  std::set<generate::Disturbance::Kind> kinds;
+  for (const SweepReport::Activity& activity : report.activities) {
+    for (const auto& [kind, counts] : activity.by_kind) kinds.insert(kind);
+  }
+  ReportTable table{.columns = {{"activity"}}};
+  for (const auto kind : kinds) table.columns.push_back({std::string(name_of(kind))});
+  for (SweepReport::Activity activity : report.activities) {
+    std::vector<ReportTable::Cell> cells{activity.name};
+    for (const auto kind : kinds) {
+      const SweepReport::Counts& counts = activity.by_kind[kind];
+      cells.emplace_back(render("sweep.html#cell", {{"tried", counts.tried},
+                                                    {"total", counts.total},
+                                                    {"failed", counts.failed > 0 ? Markup(counts.failed) : Markup()}}));
+    }
+    table.add(cells);
+  }
+  return table;
+}
+
+}  // namespace
+
+void SweepReport::count(const SweepAttempt& attempt, const SweepResult* result) {
+  const bool has_failed = result != nullptr && result->is(RunStatus::failed),
+             has_passed = result != nullptr && result->is(RunStatus::passed);
+  if (has_failed) {
+    Failure& failure = failures.try_emplace(result->fingerprint, Failure{attempt, *result}).first->second;
+    if (failure.result.run.empty()) failure = {attempt, *result, failure.runs};
+    ++failure.runs;
+  }
+  if (result != nullptr && result->is(RunStatus::harness_failure)) harness_failure = result->reason;
+  const bool is_single = attempt.disturbances.size() == 1;
+  if (attempt.is_survey()) {
+    if (is_single && !has_passed)
+      gaps.push_back(attempt_words(*this, attempt) + ": " + (result != nullptr ? result->reason : "not run"));
+    return;
+  }
+  const auto add_to = [&](Counts& counts) {
+    ++counts.total;
+    if (result == nullptr) return;
+    ++counts.tried;
+    if (!has_passed) ++(has_failed ? counts.failed : counts.inconclusive);
+  };
+  if (!is_single) return add_to(pairs);
+  Activity& activity = activities[attempt.script];
+  for (Counts* counts : {&singles, &activity.all, &activity.by_kind[attempt.disturbances.back().kind]}) add_to(*counts);
+}
+
+ExitCode SweepReport::exit_code() const {
+  if (!failures.empty()) return ExitCode::violated;
+  if (!harness_failure.empty()) return ExitCode::harness_failure;
+  return gaps.empty() && singles.tried > 2 * singles.inconclusive ? ExitCode::valid : ExitCode::inconclusive;
+}
+
+std::string SweepReport::headline() const {
+  std::uint64_t points = 0;
+  for (const Activity& activity : activities) points += activity.points - activity.folded;
+  const std::string scope = fmt::format("{} at {}", counted(singles.total, "disturbance"), counted(points, "point"));
+  const bool is_complete = exit_code() == ExitCode::valid && singles.tried - singles.inconclusive == singles.total;
+  std::string text = is_complete
+                         ? fmt::format("All {} were tried, and {} recovered from each.", scope, target)
+                         : fmt::format("{} of {} were tried: {} failed, {} inconclusive.", grouped(singles.tried),
+                                       scope, grouped(singles.failed), grouped(singles.inconclusive));
+  if (pairs.tried > 0) {
+    text += fmt::format(" So were {}: {} failed, {} inconclusive.", counted(pairs.tried, "pair"), grouped(pairs.failed),
+                        grouped(pairs.inconclusive));
+  }
+  if (!gaps.empty()) text += " Some points are unknown.";
+  return (failures.empty() ? "" : "FAILED. ") + text;
+}
+
+std::string SweepReport::text(const std::filesystem::path& directory) const {
+  constexpr std::size_t max_gaps = 5;
+  std::string lines = activity_table(*this).text() + "\n\n";
+  for (std::size_t gap = 0; gap < std::min(gaps.size(), max_gaps); ++gap)
+    lines += fmt::format("not swept: {}\n", for_terminal(gaps[gap]));
+  if (!harness_failure.empty()) lines += fmt::format("harness failure: {}\n", for_terminal(harness_failure));
+  for (const auto& [fingerprint, failure] : failures) {
+    lines += fmt::format(
+        "{}\n  {}\n  {}\n{}\n", for_terminal(attempt_words(*this, failure.first)), for_terminal(failure.result.reason),
+        frequency_words(failure),
+        failure.result.run.empty() ? "" : "  ordeal replay " + shell_word(directory / failure.result.run) + "\n");
+  }
+  return fmt::format("{}{}\n{}\n", lines, for_terminal(headline()), (directory / "sweep.html").string());
+}
+
+std::string SweepReport::html() const {
+  TemplateList failed, problems;
+  for (const auto& [fingerprint, failure] : failures) {
+    failed.push_back({{"attempt", attempt_words(*this, failure.first)},
+                      {"reason", failure.result.reason},
+                      {"frequency", frequency_words(failure)},
+                      {"run", failure.result.run}});
+  }
+  for (const std::string& gap : gaps) problems.push_back({{"text", "Not swept: " + gap}});
+  if (!harness_failure.empty()) problems.push_back({{"text", "Harness failure: " + harness_failure}});
+  const char* style = !failures.empty() ? "invalid" : exit_code() == ExitCode::valid ? "valid" : "not-exercised";
+  return html_page("Sweep of " + target, render("sweep.html#sweep", {{"style", style},
+                                                                     {"target", target},
+                                                                     {"headline", headline()},
+                                                                     {"problems", problems},
+                                                                     {"failures", failed},
+                                                                     {"disturbances", disturbance_table(*this).html()},
+                                                                     {"activities", activity_table(*this).html()}}));
+}
+
+}  // namespace ordeal::harness
