@@ -132,6 +132,7 @@ struct Turn {
   std::uint16_t host;     // 1 is n1
   std::uint64_t ordinal;  // among the children of its process; 0 is the main thread
   char call[32];          // in which it has waited
+  char output[256];       // the start of what that call is about to print, if anything
 };
 struct HoldTurns {  // sends a Turn whenever a thread of a node is about to run, and holds that thread
   ChannelId channel;

@@ -157,10 +157,17 @@ bool is_turn_held(Machine& machine, Thread& thread) {
     return thread.holders.has_value();
   }
   const std::uint16_t host = thread.process.host->number;
+  if (machine.turn_holders.empty() || host == 0) return false;
+  const bool prints = thread.call && thread.call->disk_answer && thread.number() == SYS_write &&
+                      (thread.int_argument(0) == STDOUT_FILENO || thread.int_argument(0) == STDERR_FILENO);
   // A file operation is a point of its own, and must follow its answer at once.
-  const bool uses_disk = thread.call && (thread.call->was_relayed || thread.call->syncs);
-  if (machine.turn_holders.empty() || host == 0 || uses_disk) return false;
-  guest::Turn turn{thread.id, host, thread.ordinal, {}};
+  if (thread.call && (thread.call->was_relayed || thread.call->syncs) && !prints) return false;
+  guest::Turn turn{thread.id, host, thread.ordinal, {}, {}};
+  try {
+    if (prints) thread.read(thread.argument(1), turn.output, std::min(thread.argument(2), sizeof turn.output - 1));
+  } catch (const BadAddress&) {
+    return false;  // the call fails
+  }
   (thread.call ? call_name(thread.number()) : "preemption").copy(turn.call, sizeof turn.call - 1);
   const auto* bytes = reinterpret_cast<const std::uint8_t*>(&turn);
   for (const guest::ChannelId channel : thread.holders.emplace(machine.turn_holders))

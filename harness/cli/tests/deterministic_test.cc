@@ -205,6 +205,11 @@ steps:
   - invoke: {at: L, cas: [6, 7]}
   - receive: {to: W}
   - invoke: {at: L, cas: [8, 9]}
+  - stall: {as: line, nodes: L, when: {thread: prints info handing the leadership over to server, at: L}}
+  - transfer: {from: L, to: F, expect: any, within: 200ms}
+  - assume: F.role == "follower"
+  - heal: line
+  - await: {leader: M, not: L}
 )");
   const Finished run = ordeal({"scenario", "./steps.yaml", "--deterministic", "--steps"});
   EXPECT_EQ(run.exit_code, 0) << run.out << run.err;

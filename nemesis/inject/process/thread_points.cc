@@ -3,12 +3,30 @@
 #include <fmt/format.h>
 #include <poll.h>
 
+#include <algorithm>
 #include <cassert>
+#include <cctype>
 #include <cstring>
 
 #include "simulator/guest/guest.h"
 
 namespace ordeal::nemesis {
+
+std::string name_of_output(std::string_view output) {
+  constexpr int max_words = 10;
+  const auto is_in_word = [](unsigned char c) { return std::isalnum(c) != 0; };
+  const auto is_letter = [](unsigned char c) { return std::isalpha(c) != 0; };
+  output = output.substr(0, output.find('\n'));
+  std::string name = "prints";
+  for (int words = 0; words < max_words && !output.empty();) {
+    const std::string_view word(output.begin(), std::ranges::find_if_not(output, is_in_word));
+    output.remove_prefix(std::max<std::size_t>(word.size(), 1));
+    if (word.empty() || !std::ranges::all_of(word, is_letter)) continue;
+    name += fmt::format(" {}", word);
+    ++words;
+  }
+  return name;
+}
 
 std::jthread watch_thread_points(PointListener listener) {
   namespace guest = simulator::guest;
@@ -25,8 +43,9 @@ std::jthread watch_thread_points(PointListener listener) {
         guest::Turn turn{};
         std::memcpy(&turn, message->bytes.data(), sizeof turn);
         const guest::ReleaseTurn release{channel->id(), turn.thread};
-        notify({fmt::format("n{}", turn.host), fmt::format("{} after {}", turn.ordinal, turn.call)},
-               hold_until_released([release] { guest::ask(release); }));
+        const std::string name =
+            turn.output[0] != '\0' ? name_of_output(turn.output) : fmt::format("{} after {}", turn.ordinal, turn.call);
+        notify({fmt::format("n{}", turn.host), name}, hold_until_released([release] { guest::ask(release); }));
       }
     }
   });
