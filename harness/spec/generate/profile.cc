@@ -26,9 +26,7 @@ constexpr Theme themes[]{
     {"alternating majorities of four nodes", Theme::Kind::alternating_majorities, 1, 4},
     {"disruptive candidates", Theme::Kind::disruptive_candidate, 2, 0},
     {"delayed messages to the leader", Theme::Kind::lagging_leader, 3, 3, Theme::transfer},
-    {"reordered messages", Theme::Kind::reordered_messages, 3, 3},
     {"failed leadership transfers", Theme::Kind::failed_transfer, 2, 3, Theme::transfer},
-    {"re-elected leaders", Theme::Kind::reelect_leader, 2, 3, Theme::transfer | Theme::disk_faults},
 };
 
 class ProfileChooser {
@@ -64,8 +62,7 @@ class ProfileChooser {
     profile_.failures = {Failure::partition};
     include(profile_.failures, Failure::kill, 1, {nemesis::KillSpec{}});
     profile_.degradations = {Degradation::delay};
-    profile_.has_disk_faults =
-        (needs(Theme::disk_faults) || one_in(4)) && offers(target_, {nemesis::PowerFailureSpec{}});
+    profile_.has_disk_faults = one_in(4) && offers(target_, {nemesis::PowerFailureSpec{}});
     profile_.has_default_knobs = !needs(Theme::no_pre_vote);
     if (profile_.has_default_knobs) enable_features();
     if (needs(Theme::no_pre_vote)) set_knob_if_defined("elections", "without-pre-vote");
@@ -79,8 +76,8 @@ class ProfileChooser {
     settings_.nodes = std::clamp(3, target_.nodes.least, target_.nodes.most);
     if (focuses_on({membership_change})) settings_.spares = std::min(1, target_.nodes.most - settings_.nodes);
     scale_.entries = 16;
-    // After a partition, the entries that wait in a connection would arrive before any snapshot.
-    const bool kills = focuses_on({restart, snapshot_transfer}) && offers(target_, {nemesis::KillSpec{}});
+    // After a partition, the entries that wait in a connection would make a rejection or a snapshot unnecessary.
+    const bool kills = focuses_on({restart, catch_up, snapshot_transfer}) && offers(target_, {nemesis::KillSpec{}});
     profile_.failures = {kills ? Failure::kill : Failure::partition};
     if (focuses_on({snapshot_save, snapshot_transfer, restart})) set_knob_if_defined("snapshots", "often");
     if (focuses_on({snapshot_save, restart})) set_knob_if_defined("snapshots", "always");
@@ -165,7 +162,7 @@ class ProfileChooser {
     if (one_in(6)) include(degradations, Degradation::starvation, 1, {StarveSpec{}});
     if (scale_.batch_bytes > 16 * mebibyte) return;  // every degraded packet passes through the harness
     include(degradations, Degradation::delay, 6, {PacketsSpec{}});
-    if (one_in(2)) include(degradations, Degradation::reordering, 3, {PacketsSpec{}});
+    if (!one_in(3)) include(degradations, Degradation::reordering, 5, {PacketsSpec{}});
     if (one_in(3)) include(degradations, Degradation::unreliable_link, 2, {PacketsSpec{}});
   }
 
@@ -262,9 +259,7 @@ std::vector<Activity> supported_activities(const Target& target) {
 }
 
 std::vector<const Theme*> supported_themes(const Target& target) {
-  const bool has_disk_faults =
-      offers(target, {nemesis::PowerFailureSpec{}}) && offers(target, {nemesis::SlowDiskSpec{}});
-  const int lacking = (target.transfer ? 0 : int{Theme::transfer}) | (has_disk_faults ? 0 : int{Theme::disk_faults});
+  const int lacking = target.transfer ? 0 : int{Theme::transfer};
   std::vector<const Theme*> supported;
   for (const Theme& theme : themes) {
     if ((theme.needs & lacking) == 0 && offers(target, {nemesis::PacketsSpec{}})) supported.push_back(&theme);

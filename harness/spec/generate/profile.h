@@ -52,11 +52,9 @@ struct Theme {
     competing_candidates,
     disruptive_candidate,
     lagging_leader,
-    reordered_messages,
-    reelect_leader,
     failed_transfer
   };
-  enum Need : std::uint8_t { transfer = 1, disk_faults = 2, large_values = 4, no_pre_vote = 8 };
+  enum Need : std::uint8_t { transfer = 1, large_values = 2, no_pre_vote = 4 };
 
   std::string_view name;
   Kind kind;

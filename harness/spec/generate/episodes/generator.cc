@@ -72,7 +72,7 @@ Names Generator::absent() const {
 
 std::string Generator::pick(const Names& nodes) {
   if (nodes.empty()) return leader_;
-  return contains(nodes, suspect_) && !one_in(4) ? suspect_ : random_.one_of(nodes);
+  return contains(nodes, suspect_) && (profile_.is_swept || !one_in(4)) ? suspect_ : random_.one_of(nodes);
 }
 
 std::chrono::milliseconds Generator::progress_bound() const {

@@ -150,6 +150,8 @@ void Generator::perform(Activity activity) {
       if (profile_.has(Failure::kill)) {
         const Names victims = victims_around(pick(present()));
         for (std::uint64_t left = up_to(4); left > 0; --left) send(leader_, Op::write, fresh_key());
+        if (one_in(2)) degrade(victims.front());
+        read_in_all_modes(victims.front());  // the responses to these may reach the next process
         absences_.push_back({victims, crash(victims), Activity::restart});
       }
       return recover();
@@ -211,7 +213,9 @@ void Generator::transfer_leadership() {
   std::string successor = pick(without(voters_, {leader_}));
   degrade(one_in(2) ? successor : pick(followers()));
   wait(lag_ / 4, std::min(2 * lag_, timeouts(150)));
-  if (one_in(3)) {
+  if (contains(absent(), successor)) {
+    transfer(leader_, successor, timeouts(120));  // it fails, so the one below is a retry
+  } else if (one_in(3)) {
     transfer(leader_, successor, timeouts(100));
     invoke(successor, Op::write);
     std::swap(leader_, successor);
@@ -229,7 +233,7 @@ void Generator::recover() {
   const std::string subject = suspect_ = pick(absence.nodes);
   const bool was_leaderless = !contains(present(), leader_) || present().size() < majority();
   absences_.pop_back();
-  if (one_in(3)) degrade(subject);
+  if (one_in(2)) degrade(subject);
   const auto serve = [&] {
     if (present().size() < majority()) return;
     if (was_leaderless) await_leader(timeouts(400) + 200ms);
