@@ -1,20 +1,32 @@
 #include "harness/campaign/sweep/attempts.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 
+#include "nemesis/inject/process/thread_points.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::harness {
 namespace {
 
-// Within each round: the first attempt of every group, then the second of every group, and so on.
-void interleave(std::vector<SweepAttempt>& attempts, const auto& group_of) {
+// How many attempts of its kind run in one turn. Each state on disk and each place in the code can have a bug of its
+// own, whereas neighboring messages and wake-ups mostly have the same effect.
+std::size_t turn_size(const SweepAttempt& attempt) {
+  const generate::Disturbance& last = attempt.disturbances.back();
+  const bool is_crash_on_disk = !last.ends_by_itself() && last.point.kind == nemesis::EventKind::file_operation;
+  return is_crash_on_disk || nemesis::is_output(last.point.text) ? 3 : 1;
+}
+
+// Within each round: the first turn of every group, then the second of every group, and so on.
+void interleave(std::vector<SweepAttempt>& attempts, const auto& group_of, const auto& size_of_turn) {
   std::map<std::pair<std::size_t, decltype(group_of(attempts.front()))>, std::size_t> sizes;
   std::multimap<std::pair<std::size_t, std::size_t>, SweepAttempt> sorted;
   for (SweepAttempt& attempt : attempts) {
-    const std::pair rank(attempt.round, sizes[{attempt.round, group_of(attempt)}]++);
+    const std::pair rank(attempt.round, sizes[{attempt.round, group_of(attempt)}]++ / size_of_turn(attempt));
     sorted.emplace(rank, std::move(attempt));
   }
   attempts.clear();
@@ -30,36 +42,61 @@ std::string SweepAttempt::key() const {
 }
 
 SurveyedAttempts attempts_after(const SweepAttempt& survey, const std::vector<nemesis::Point>& points,
-                                const script::Names& voters, const Target& target) {
+                                const generate::SweptScript& swept, const Target& target) {
   constexpr std::size_t max_rounds = 3;
-  using PointKey = std::tuple<std::string, std::string, std::string>;
+  using SenderAndName = std::pair<std::string, std::string>;
+  struct Past {
+    std::string previous;
+    std::set<std::string> names;
+    std::optional<nemesis::Event> landmark;
+    std::map<SenderAndName, std::int64_t> counts;  // since the landmark
+    std::map<SenderAndName, std::size_t> rounds;
+  };
   const nemesis::EventKind kind = survey.disturbances.back().point.kind;
-  std::map<PointKey, std::int64_t> counts;
-  std::map<PointKey, std::size_t> rounds;
-  std::map<std::string, std::string> previous;  // by node
+  const bool is_on_disk = kind == nemesis::EventKind::file_operation;
+  std::map<std::string, Past> pasts;  // by node
   SurveyedAttempts result;
   for (const auto& [node, name, sender] : points) {
-    const nemesis::Event event{kind, ++counts[{node, sender, name}], nemesis::Place::named, node, name, sender};
+    Past& past = pasts[node];
+    const nemesis::Event event{kind, ++past.counts[{sender, name}], nemesis::Place::named, node, name, sender};
+    const bool is_landmark = is_on_disk && past.names.insert(name).second;
+    const std::optional<nemesis::Event> landmark = is_landmark ? std::nullopt : past.landmark;
+    if (is_landmark) {
+      past.landmark = event;
+      past.counts.clear();
+    }
     SweepAttempt attempt = survey;
-    attempt.context = std::exchange(previous[node], name) + ", " + name;
-    attempt.round = ++rounds[{node, sender, attempt.context}];
-    if (attempt.round > max_rounds && kind != nemesis::EventKind::file_operation) {
+    const std::string context =
+        fmt::format("{}, {}, {}", landmark ? landmark->text : "", std::exchange(past.previous, name), name);
+    attempt.context = is_on_disk ? context : name;
+    attempt.round = ++past.rounds[{sender, context}];
+    attempt.hits_subject = !swept.subject.empty() && (node == swept.subject || sender == swept.subject);
+    if (attempt.round > max_rounds && !is_on_disk) {
       ++result.folded;
       continue;
     }
-    for (const generate::Disturbance& disturbance : generate::disturbances_at(event, voters, target))
+    for (generate::Disturbance disturbance : generate::disturbances_at(event, swept.voters, target)) {
+      disturbance.landmark = landmark;
       result.attempts.emplace_back(attempt).disturbances.back() = disturbance;
+    }
   }
   return result;
 }
 
 void sort_by_novelty(std::vector<SweepAttempt>& attempts, std::uint64_t seed) {
   nemesis::Draw(seed).shuffle(attempts);
+  std::ranges::stable_sort(attempts, {}, [](const SweepAttempt& one) {
+    const nemesis::Event& point = one.disturbances.back().point;
+    return std::pair(point.kind != nemesis::EventKind::file_operation && point.count > 1, !one.hits_subject);
+  });
   const auto kind_of = [](const SweepAttempt& one) {
-    return std::pair(one.disturbances.back().kind, one.disturbances.back().point.kind);
+    return std::tuple(one.disturbances.back().kind, one.disturbances.back().point.kind,
+                      nemesis::is_output(one.context));
   };
-  interleave(attempts, [&](const SweepAttempt& one) { return std::pair(kind_of(one), one.context); });
-  interleave(attempts, kind_of);  // messages have far more classes than file operations
+  interleave(
+      attempts, [&](const SweepAttempt& one) { return std::pair(kind_of(one), one.context); },
+      [](const SweepAttempt&) { return 1U; });
+  interleave(attempts, kind_of, turn_size);
 }
 
 }  // namespace ordeal::harness

@@ -6,6 +6,10 @@
 //   point   write wal   sync wal   write wal   sync wal   write wal   rename meta
 //   round   1           1          1           2          2           1
 //
+// A file operation is counted from a landmark: the last operation that its node did for the first time. "The second
+// write to the log after the snapshot was synced" means the same in real time, and "the eighth write" does not. The
+// landmark is part of the class, because an ordinary operation leaves an unusual state on disk after a rare one.
+//
 // The kinds of disturbance take turns. Heartbeats and idle loops repeat without end, so messages and threads are folded
 // after three rounds. File operations are never folded.
 
@@ -24,7 +28,8 @@ struct SweepAttempt {
   std::size_t script = 0;
   std::vector<generate::Disturbance> disturbances{};
   std::size_t round = 0;
-  std::string context{};  // the class, without its node
+  std::string context{};      // the part of the class by which other nodes and scripts are compared
+  bool hits_subject = false;  // of its script; such attempts come first
 
   bool is_survey() const { return disturbances.back().kind == generate::Disturbance::Kind::none; }
   std::string key() const;  // unique within a sweep
@@ -37,7 +42,7 @@ struct SurveyedAttempts {
 
 // Replaces the last disturbance of the survey with each disturbance at each point that it has listed.
 SurveyedAttempts attempts_after(const SweepAttempt& survey, const std::vector<nemesis::Point>& points,
-                                const script::Names& voters, const Target& target);
+                                const generate::SweptScript& swept, const Target& target);
 
 void sort_by_novelty(std::vector<SweepAttempt>& attempts, std::uint64_t seed);
 

@@ -7,23 +7,55 @@
 
 #include "harness/campaign/sweep/sweep_report.h"
 #include "harness/record/directory/test.h"
+#include "nemesis/inject/process/thread_points.h"
 #include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
 
 SurveyedAttempts attempts_on_raftd(nemesis::EventKind kind, const std::vector<nemesis::Point>& points) {
-  return attempts_after({0, {generate::survey_of(kind)}}, points, {"L", "F", "G"},
+  return attempts_after({0, {generate::survey_of(kind)}}, points,
+                        {.name = "", .script = {}, .voters = {"L", "F", "G"}, .subject = "G"},
                         load_target("raftd", ORDEAL_CONFIGS));
 }
 
 TEST(SweepAttempts, FoldAnIdleLoopButNoFileOperation) {
   const std::vector<nemesis::Point> loop(10, {"L", "write log"});
   EXPECT_EQ(attempts_on_raftd(nemesis::EventKind::thread, loop).folded, 6U);
-  std::set<std::int64_t> counts;
-  for (const SweepAttempt& attempt : attempts_on_raftd(nemesis::EventKind::file_operation, loop).attempts)
-    counts.insert(attempt.disturbances.back().point.count);
-  EXPECT_THAT(counts, ::testing::ElementsAre(1, 2, 3, 4, 5, 6, 7, 8, 9, 10));
+  std::set<std::string> kills;
+  for (const SweepAttempt& attempt : attempts_on_raftd(nemesis::EventKind::file_operation, loop).attempts) {
+    if (attempt.disturbances.back().kind == generate::Disturbance::Kind::kill) kills.insert(attempt.key());
+  }
+  EXPECT_EQ(kills.size(), loop.size());
+}
+
+TEST(SweepAttempts, CountAFileOperationFromTheLastNewOneOfItsNode) {
+  const nemesis::Point log{"L", "log"}, snapshot{"L", "snapshot"};
+  using Row = std::tuple<std::int64_t, std::string, std::size_t>;  // count, landmark, round
+  std::vector<Row> rows;
+  const std::vector<nemesis::Point> points{log, log, log, snapshot, {"F", "vote"}, log, log};
+  for (const SweepAttempt& attempt : attempts_on_raftd(nemesis::EventKind::file_operation, points).attempts) {
+    const auto& [kind, point, landmark] = attempt.disturbances.back();
+    if (kind == generate::Disturbance::Kind::kill && point.text == "log")
+      rows.emplace_back(point.count, landmark ? landmark->text : "", attempt.round);
+  }
+  EXPECT_EQ(rows, (std::vector<Row>{{1, "", 1}, {1, "log", 1}, {2, "log", 2}, {1, "snapshot", 1}, {2, "snapshot", 1}}));
+}
+
+TEST(SweepAttempts, BeginWithTheNodeWhoseStateWasPrepared) {
+  auto attempts = attempts_on_raftd(nemesis::EventKind::thread, {{"L", "a"}, {"G", "a"}, {"F", "a"}}).attempts;
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    sort_by_novelty(attempts, seed);
+    EXPECT_EQ(attempts.front().disturbances.back().node(), "G");
+  }
+}
+
+TEST(ThreadPoints, NameALogLineByTheWordsThatAreTheSameInEveryRun) {
+  for (const auto& [line, name] : {std::pair{"12:00:01 n2 won term 7\nnext line", "prints won term"},
+                                   {R"({"id":"69d88a3f","msg":"voted"})", "prints id msg voted"},
+                                   {"a b c d e f g h i j k", "prints a b c d e f g h i j"},
+                                   {"\xff\x1b[31m", "prints"}})
+    EXPECT_EQ(nemesis::name_of_output(line), name);
 }
 
 TEST(SweepAttempts, TryEachClassBeforeASecondPointOfAny) {

@@ -106,7 +106,7 @@ std::vector<SweepAttempt> Sweep::attempts_from(const std::vector<SweepAttempt>& 
     const SweepResult* result = journal_.find(survey.key());
     if (result == nullptr) continue;
     const auto [attempts, folded] =
-        attempts_after(survey, result->points, subject_.scripts[survey.script].voters, subject_.test.target.target);
+        attempts_after(survey, result->points, subject_.scripts[survey.script], subject_.test.target.target);
     all.insert(all.end(), attempts.begin(), attempts.end());
     if (survey.disturbances.size() > 1) continue;
     activities_[survey.script].points += result->points.size();

@@ -101,8 +101,8 @@ std::string SweepReport::headline() const {
                          : fmt::format("{} of {} were tried: {} failed, {} inconclusive.", grouped(singles.tried),
                                        scope, grouped(singles.failed), grouped(singles.inconclusive));
   if (pairs.tried > 0) {
-    text += fmt::format(" So were {}: {} failed, {} inconclusive.", counted(pairs.tried, "pair"), grouped(pairs.failed),
-                        grouped(pairs.inconclusive));
+    text += fmt::format(" Pairs of disturbances: {} tried, {} failed, {} inconclusive.", grouped(pairs.tried),
+                        grouped(pairs.failed), grouped(pairs.inconclusive));
   }
   if (!gaps.empty()) text += " Some points are unknown.";
   return (failures.empty() ? "" : "FAILED. ") + text;

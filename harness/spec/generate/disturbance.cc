@@ -61,7 +61,8 @@ std::string_view name_of(Disturbance::Kind kind) {
 std::string to_string(const Disturbance& disturbance) {
   if (disturbance.kind == Disturbance::Kind::none)
     return fmt::format("listing each {}", nemesis::name_of(disturbance.point.kind));
-  return fmt::format("{} at {}", name_of(disturbance.kind), to_string(disturbance.point));
+  return fmt::format("{} at {}{}", name_of(disturbance.kind), to_string(disturbance.point),
+                     disturbance.landmark ? fmt::format(" after \"{}\"", disturbance.landmark->text) : "");
 }
 
 std::vector<Disturbance> disturbances_at(const nemesis::Event& point, const script::Names& voters,
@@ -101,8 +102,9 @@ std::vector<script::Inject> faults_of(const Disturbance& disturbance, const scri
                .nodes = node,
                .seed = std::hash<std::string>()(to_string(disturbance)) % 1'000'000,
                .duration = instant}};
-    case blackout:
-      return {{.fault = PowerFailure{{}, Torn::no}, .nodes = voters, .duration = instant}};
+    case blackout:  // no sync finishes until the power fails
+      return {{.fault = nemesis::SlowDisk{{}, 4 * instant}, .nodes = voters, .duration = 2 * instant},
+              {.fault = PowerFailure{{}, Torn::no}, .nodes = voters, .duration = instant}};
     case io_error:
       return {{.fault = error_of(disturbance.point.text), .nodes = node, .duration = instant}};
     case stall:

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,8 +34,10 @@ struct Disturbance {
   };
   Kind kind;
   nemesis::Event point;
+  std::optional<nemesis::Event> landmark{};  // an earlier point, from which `point` is counted
 
   bool ends_by_itself() const { return kind > Kind::power_failure; }
+  bool tests_durability() const { return !ends_by_itself() || kind == Kind::blackout || kind == Kind::request; }
   // A crash at a message hits the sender, which may not have stored what it has promised.
   const std::string& node() const { return kind < Kind::stall && !point.sender.empty() ? point.sender : point.node; }
 };

@@ -32,11 +32,20 @@ class DisturbedScript : Builder {
     append(std::span(original).first(swept_.first_step));
     const Duration longest = arm(disturbances);
     append(relaxed(std::span(original).subspan(swept_.first_step)));
-    if (longest > 0s) add(script::Await{script::Elapsed{longest + timeout_}});
+    if (longest > 0s) keep_clients_busy(longest + timeout_);
     const Heal faults{.names = open(script::Name::Kind::fault)};
     const std::vector<script::Step> earlier = take_steps();
 
-    prove_recovery(disturbances.back(), faults);
+    const Disturbance& last = disturbances.back();
+    const std::string node = std::ranges::count(voters_, last.node()) > 0 ? last.node() : voters_.back();
+    if (last.kind == Disturbance::Kind::none) {
+      restore(faults);
+      require_service({});
+      heal(pause({node}));  // its stall never begins, and a run in which no pause took effect is not exercised
+    } else {
+      prove_recovery(node, last.tests_durability(), faults);
+    }
+    restart(node);
     const std::vector<script::Step> proof = take_steps();
     append(earlier);
     append(std::ranges::any_of(earlier, may_change_voters) ? relaxed(proof) : proof);
@@ -91,14 +100,16 @@ class DisturbedScript : Builder {
     Duration longest{0};
     nemesis::Trigger trigger{.within = 1min + 10 * bound_};
     for (const Disturbance& disturbance : disturbances) {
+      if (disturbance.landmark) trigger.events.push_back(*disturbance.landmark);
       trigger.events.push_back(disturbance.point);
       for (script::Inject fault : faults_of(disturbance, voters_, timeout_)) {
         fault.name = name('f');
         fault.when = trigger;
-        // The power fails late in a sync, when an acknowledgement that does not wait for it has arrived. A blackout
-        // cannot wait, because the other nodes would finish their syncs.
-        if (disturbance.kind == Disturbance::Kind::power_failure && disturbance.point.text.starts_with("sync"))
-          fault.when->hold = 5ms;
+        // The power fails late, when an acknowledgement that does not wait for the sync has arrived.
+        const bool fails_late =
+            disturbance.kind == Disturbance::Kind::blackout ||
+            (disturbance.kind == Disturbance::Kind::power_failure && disturbance.point.text.starts_with("sync"));
+        if (fails_late && std::holds_alternative<nemesis::PowerFailure>(fault.fault)) fault.when->hold = 5ms;
         longest = std::max(longest, fault.duration.value_or(0s));
         add(fault);
       }
@@ -112,11 +123,32 @@ class DisturbedScript : Builder {
     return longest;
   }
 
-  // A leader would repair what the node has lost, and an election would free a node that is stuck. So a node that is
-  // still down votes before it meets the leader, and any other node must first catch up.
-  void prove_recovery(const Disturbance& last, Heal faults) {
-    const std::string node = std::ranges::count(voters_, last.node()) > 0 ? last.node() : voters_.back();
-    if (last.ends_by_itself()) {
+  // Any node may take itself for the leader meanwhile, so each gets a write and then a read, once per election timeout.
+  void keep_clients_busy(Duration duration) {
+    const std::string key = name('k');
+    std::int64_t value = 0;
+    for (; duration > timeout_ / 2; duration -= timeout_) {
+      for (const std::string& voter : voters_) {
+        script::Call call = write(voter);
+        if (call.f != "write") continue;
+        call.key = key;
+        call.value = ++value;
+        send(call);
+      }
+      add(script::Await{script::Elapsed{timeout_ / 2}});
+      for (const std::string& voter : voters_) {
+        script::Call call = read(voter);
+        call.key = key;
+        send(call);
+      }
+      add(script::Await{script::Elapsed{timeout_ / 2}});
+    }
+  }
+
+  // A leader would repair what the node has lost, and an election would free a node that is stuck. So in a test of
+  // durability the node votes before it meets the leader, and in any other test it must first catch up.
+  void prove_recovery(const std::string& node, bool votes_first, Heal faults) {
+    if (!votes_first) {
       restore(std::exchange(faults, {}));
       require_catch_up();
     }
@@ -125,14 +157,21 @@ class DisturbedScript : Builder {
       if (other != node) (outside.size() < group_.tolerated_failures() ? outside : majority).push_back(other);
     }
     const Heal partition = outside.empty() ? Heal() : cut(outside, majority);
-    if (!last.ends_by_itself()) restore(faults);
+    if (votes_first) restore(faults);
     require_service(outside);
     heal(partition);
     make_leader(node, require_catch_up());
-    for (const script::Call& call : {write(node), read(node)}) add(script::Invoke{call, any_outcome()});
-    // The stall of a survey never begins, and a run in which no pause took effect could count as not exercised.
-    if (last.kind == Disturbance::Kind::none) heal(pause({node}));
-    // This also gives all runs of a sweep the same interception of file operations, and so the same timing.
+    std::string leader = require_service({});
+    if (!target_.transfer) return add(script::Invoke{read(node), any_outcome()});
+    for (const std::string& other : voters_) {  // the disturbance may have harmed them too
+      if (other == node) continue;
+      make_leader(other, leader);
+      leader = require_service({});
+    }
+  }
+
+  // This also gives all runs of a sweep the same interception of file operations, and so the same timing.
+  void restart(const std::string& node) {
     if (offers(target_, {nemesis::PowerFailureSpec{}})) {
       heal(fail_power({node}, /*torn=*/false));
     } else if (offers(target_, {nemesis::KillSpec{}})) {
@@ -154,6 +193,7 @@ class DisturbedScript : Builder {
   std::string require_service(const Names& outside) {
     std::string leader = name('L');
     add(script::Await{script::Leader{leader, outside}, bound_});
+    add(script::Invoke{read(leader), any_outcome()});  // first, because a write makes a new leader catch up
     add(script::Invoke{write(leader)});
     return leader;
   }

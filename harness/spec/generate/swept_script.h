@@ -22,6 +22,7 @@ struct SweptScript {
   script::Script script;
   std::size_t first_step = 0;  // of the activity, which lasts to the end of the script
   script::Names voters{};      // bound before that step: the leader first, and absent nodes last
+  std::string subject{};       // the node whose state was prepared, if any
 };
 
 // One for each prepared state and activity that the target supports.

@@ -18,7 +18,8 @@ SweptScript Generator::generate_short(PreparedState state) && {
   SweptScript swept{.name = fmt::format("{}, {}", name_of(profile_.focus), states[static_cast<std::size_t>(state)]),
                     .script = {.settings = profile_.settings},
                     .first_step = steps().size(),
-                    .voters = joined(joined({leader_}, present()), voters_)};
+                    .voters = joined(joined({leader_}, present()), voters_),
+                    .subject = suspect_};
   perform_once(profile_.focus);
   wait(timeouts(50), timeouts(50));  // for work in the background
   swept.script.steps = take_steps();
@@ -33,9 +34,11 @@ void Generator::enter(PreparedState state) {
   if (state == learner || state == level) require_catch_up();
   if (state != repaired) return;
   const Names others = followers();
+  const std::string repaired_node = suspect_;
   heal_everything();
   require_catch_up();
   take_out({others.back()});
+  suspect_ = repaired_node;
 }
 
 void Generator::perform_once(Activity activity) {
@@ -67,7 +70,7 @@ std::vector<SweptScript> short_scripts(std::uint64_t seed, const Target& target)
       {snapshot_save, repaired},    {snapshot_transfer, behind},     {snapshot_transfer, diverged},
       {catch_up, behind},           {truncation, diverged},          {election, level},
       {leadership_transfer, level}, {leadership_transfer, repaired}, {restart, level},
-      {membership_change, level},   {membership_change, learner}};
+      {membership_change, level},   {membership_change, learner},    {leadership_transfer, behind}};
   const std::vector<Activity> supported = supported_activities(target);
   std::vector<SweptScript> all;
   nemesis::Draw random(seed);
