@@ -17,8 +17,8 @@ namespace {
 // own, whereas neighboring messages and wake-ups mostly have the same effect.
 std::size_t turn_size(const SweepAttempt& attempt) {
   const generate::Disturbance& last = attempt.disturbances.back();
-  const bool is_crash_on_disk = !last.ends_by_itself() && last.point.kind == nemesis::EventKind::file_operation;
-  return is_crash_on_disk || nemesis::is_output(last.point.text) ? 3 : 1;
+  if (!last.ends_by_itself() && last.point.kind == nemesis::EventKind::file_operation) return 6;
+  return nemesis::is_output(last.point.text) ? 3 : 1;
 }
 
 // Within each round: the first turn of every group, then the second of every group, and so on.
@@ -54,6 +54,8 @@ SurveyedAttempts attempts_after(const SweepAttempt& survey, const std::vector<ne
   };
   const nemesis::EventKind kind = survey.disturbances.back().point.kind;
   const bool is_on_disk = kind == nemesis::EventKind::file_operation;
+  const auto is_sync = [](const std::string& name) { return name.starts_with("sync"); };
+  const bool has_syncs = std::ranges::any_of(points, is_sync, &nemesis::Point::name);
   std::map<std::string, Past> pasts;  // by node
   SurveyedAttempts result;
   for (const auto& [node, name, sender] : points) {
@@ -78,6 +80,9 @@ SurveyedAttempts attempts_after(const SweepAttempt& survey, const std::vector<ne
     for (generate::Disturbance disturbance : generate::disturbances_at(event, swept.voters, target)) {
       disturbance.landmark = landmark;
       result.attempts.emplace_back(attempt).disturbances.back() = disturbance;
+      // At the next sync, a power failure leaves the same files, and the node may have promised more.
+      if (disturbance.kind == generate::Disturbance::Kind::power_failure && has_syncs && !is_sync(name))
+        ++result.attempts.back().round;
     }
   }
   return result;
@@ -93,9 +98,16 @@ void sort_by_novelty(std::vector<SweepAttempt>& attempts, std::uint64_t seed) {
     return std::tuple(one.disturbances.back().kind, one.disturbances.back().point.kind,
                       nemesis::is_output(one.context));
   };
-  interleave(
-      attempts, [&](const SweepAttempt& one) { return std::pair(kind_of(one), one.context); },
-      [](const SweepAttempt&) { return 1U; });
+  const auto class_of = [&](const SweepAttempt& one) { return std::pair(kind_of(one), one.context); };
+  // The same file operation stores a vote in one script, and a replaced entry in another.
+  const auto situation_of = [&](const SweepAttempt& one) {
+    const nemesis::Event& point = one.disturbances.back().point;
+    const bool is_on_disk = point.kind == nemesis::EventKind::file_operation;
+    return std::tuple(kind_of(one), is_on_disk ? one.script : 0, is_on_disk ? point.node : "");
+  };
+  const auto singly = [](const SweepAttempt&) { return 1U; };
+  interleave(attempts, class_of, singly);
+  interleave(attempts, situation_of, singly);
   interleave(attempts, kind_of, turn_size);
 }
 

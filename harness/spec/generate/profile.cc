@@ -146,7 +146,7 @@ class ProfileChooser {
     profile_.has_disk_faults = restarts && (tests_storage ? !one_in(4) : one_in(3)) &&
                                scale_.batch_bytes + scale_.pending_bytes <= 16 * mebibyte &&
                                offers(target_, {PowerFailureSpec{}});
-    profile_.has_clock_faults = one_in(3) && offers(target_, {ClockSpec{}});
+    profile_.has_clock_faults = one_in(2) && offers(target_, {ClockSpec{}});
 
     std::vector<Failure>& failures = profile_.failures = {Failure::partition, Failure::partition};
     if (restarts) include(failures, Failure::kill, profile_.has_disk_faults ? 1 : 5, {KillSpec{}});

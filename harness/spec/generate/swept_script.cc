@@ -114,11 +114,13 @@ class DisturbedScript : Builder {
         add(fault);
       }
       if (disturbance.kind != Disturbance::Kind::request) continue;
-      script::Send request{name('w'), write(disturbance.node()), trigger};
-      request.call.client = request.name;
-      // A sync waits for the request. A message overtakes it, so that the request meets the message's effect.
-      if (disturbance.point.kind != nemesis::EventKind::message) request.when->hold = 5ms;
-      add(request);
+      for (const script::Call& call : {read(disturbance.node()), write(disturbance.node())}) {
+        script::Send request{name('w'), call, trigger};
+        request.call.client = request.name;
+        // A sync waits for the request. A message overtakes it, so that the request meets the message's effect.
+        if (disturbance.point.kind != nemesis::EventKind::message) request.when->hold = 5ms;
+        add(request);
+      }
     }
     return longest;
   }
