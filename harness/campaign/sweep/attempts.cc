@@ -13,12 +13,28 @@
 namespace ordeal::harness {
 namespace {
 
+bool is_file_point(const SweepAttempt& attempt) {
+  return attempt.disturbances.back().point.kind == nemesis::EventKind::file_operation;
+}
+
 // How many attempts of its kind run in one turn. Each state on disk and each place in the code can have a bug of its
 // own, whereas neighboring messages and wake-ups mostly have the same effect.
 std::size_t turn_size(const SweepAttempt& attempt) {
   const generate::Disturbance& last = attempt.disturbances.back();
-  if (!last.ends_by_itself() && last.point.kind == nemesis::EventKind::file_operation) return 6;
+  if (!last.ends_by_itself() && is_file_point(attempt)) return 6;
   return nemesis::is_output(last.point.text) ? 3 : 1;
+}
+
+bool is_sync_point(const std::string& name) {
+  return name.starts_with("sync");
+}
+
+// Whether the same crash at a sync leaves the same files: a kill at the one just before, or a power failure at the
+// next.
+bool resembles_crash_at_sync(const generate::Disturbance& disturbance, const std::string& previous) {
+  using enum generate::Disturbance::Kind;
+  return !is_sync_point(disturbance.point.text) &&
+         (disturbance.kind == power_failure || (disturbance.kind == kill && is_sync_point(previous)));
 }
 
 // Within each round: the first turn of every group, then the second of every group, and so on.
@@ -54,8 +70,7 @@ SurveyedAttempts attempts_after(const SweepAttempt& survey, const std::vector<ne
   };
   const nemesis::EventKind kind = survey.disturbances.back().point.kind;
   const bool is_on_disk = kind == nemesis::EventKind::file_operation;
-  const auto is_sync = [](const std::string& name) { return name.starts_with("sync"); };
-  const bool has_syncs = std::ranges::any_of(points, is_sync, &nemesis::Point::name);
+  const bool has_syncs = std::ranges::any_of(points, is_sync_point, &nemesis::Point::name);
   std::map<std::string, Past> pasts;  // by node
   SurveyedAttempts result;
   for (const auto& [node, name, sender] : points) {
@@ -67,9 +82,9 @@ SurveyedAttempts attempts_after(const SweepAttempt& survey, const std::vector<ne
       past.landmark = event;
       past.counts.clear();
     }
+    const std::string previous = std::exchange(past.previous, name);
     SweepAttempt attempt = survey;
-    const std::string context =
-        fmt::format("{}, {}, {}", landmark ? landmark->text : "", std::exchange(past.previous, name), name);
+    const std::string context = fmt::format("{}, {}, {}", landmark ? landmark->text : "", previous, name);
     attempt.context = is_on_disk ? context : name;
     attempt.round = ++past.rounds[{sender, context}];
     attempt.hits_subject = !swept.subject.empty() && (node == swept.subject || sender == swept.subject);
@@ -80,34 +95,34 @@ SurveyedAttempts attempts_after(const SweepAttempt& survey, const std::vector<ne
     for (generate::Disturbance disturbance : generate::disturbances_at(event, swept.voters, target)) {
       disturbance.landmark = landmark;
       result.attempts.emplace_back(attempt).disturbances.back() = disturbance;
-      // At the next sync, a power failure leaves the same files, and the node may have promised more.
-      if (disturbance.kind == generate::Disturbance::Kind::power_failure && has_syncs && !is_sync(name))
-        ++result.attempts.back().round;
+      if (has_syncs && resembles_crash_at_sync(disturbance, previous)) ++result.attempts.back().round;
     }
   }
   return result;
 }
 
+// Each step keeps the order of the one before as far as it can.
 void sort_by_novelty(std::vector<SweepAttempt>& attempts, std::uint64_t seed) {
   nemesis::Draw(seed).shuffle(attempts);
-  std::ranges::stable_sort(attempts, {}, [](const SweepAttempt& one) {
-    const nemesis::Event& point = one.disturbances.back().point;
-    return std::pair(point.kind != nemesis::EventKind::file_operation && point.count > 1, !one.hits_subject);
+  std::map<std::string, std::size_t> frequencies;  // of file operations, each of which has one restart
+  for (const SweepAttempt& one : attempts)
+    frequencies[one.context] += one.disturbances.back().kind == generate::Disturbance::Kind::restart ? 1 : 0;
+  std::ranges::stable_sort(attempts, {}, [&](const SweepAttempt& one) {
+    const bool is_repeated = !is_file_point(one) && one.disturbances.back().point.count > 1;
+    return std::tuple(is_repeated, !one.hits_subject, frequencies[one.context]);
   });
   const auto kind_of = [](const SweepAttempt& one) {
-    return std::tuple(one.disturbances.back().kind, one.disturbances.back().point.kind,
-                      nemesis::is_output(one.context));
+    const generate::Disturbance& last = one.disturbances.back();
+    return std::tuple(last.kind, last.point.kind, nemesis::is_output(last.point.text));
   };
-  const auto class_of = [&](const SweepAttempt& one) { return std::pair(kind_of(one), one.context); };
-  // The same file operation stores a vote in one script, and a replaced entry in another.
-  const auto situation_of = [&](const SweepAttempt& one) {
-    const nemesis::Event& point = one.disturbances.back().point;
-    const bool is_on_disk = point.kind == nemesis::EventKind::file_operation;
-    return std::tuple(kind_of(one), is_on_disk ? one.script : 0, is_on_disk ? point.node : "");
+  // The same file operation stores a vote in one script and a replaced entry in another, so scripts and nodes take
+  // turns.
+  const auto group_of = [&](const SweepAttempt& one) {
+    return is_file_point(one) ? std::tuple(kind_of(one), one.script, one.disturbances.back().node())
+                              : std::tuple(kind_of(one), std::size_t{0}, one.context);
   };
-  const auto singly = [](const SweepAttempt&) { return 1U; };
-  interleave(attempts, class_of, singly);
-  interleave(attempts, situation_of, singly);
+  interleave(attempts, group_of,
+             [](const SweepAttempt& one) { return is_file_point(one) && one.hits_subject ? 3U : 1U; });
   interleave(attempts, kind_of, turn_size);
 }
 

@@ -1,7 +1,7 @@
 // Turns the points of a script into the runs of a sweep, in the order that finds bugs soonest. Pure; any thread.
 //
 // The class of a point is its node, its name, and the name of that node's previous point. Each class is tried once
-// before any is tried twice, and within each such round, a class comes later if other nodes or scripts have it too:
+// before any is tried twice, and within each such round, the prepared node and the rare classes come first:
 //
 //   point   write wal   sync wal   write wal   sync wal   write wal   rename meta
 //   round   1           1          1           2          2           1

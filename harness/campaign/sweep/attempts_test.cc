@@ -42,6 +42,16 @@ TEST(SweepAttempts, CountAFileOperationFromTheLastNewOneOfItsNode) {
   EXPECT_EQ(rows, (std::vector<Row>{{1, "", 1}, {1, "log", 1}, {2, "log", 2}, {1, "snapshot", 1}, {2, "snapshot", 1}}));
 }
 
+TEST(SweepAttempts, PostponeACrashThatLeavesTheSameFilesAsOneAtASync) {
+  std::vector<std::string> postponed;
+  const std::vector<nemesis::Point> points{{"L", "write a"}, {"L", "sync a"}, {"L", "rename b"}};
+  for (const SweepAttempt& attempt : attempts_on_raftd(nemesis::EventKind::file_operation, points).attempts) {
+    const generate::Disturbance& last = attempt.disturbances.back();
+    if (attempt.round > 1) postponed.push_back(std::string(name_of(last.kind)) + ": " + last.point.text);
+  }
+  EXPECT_THAT(postponed, ::testing::ElementsAre("power failure: write a", "kill: rename b", "power failure: rename b"));
+}
+
 TEST(SweepAttempts, BeginWithTheNodeWhoseStateWasPrepared) {
   auto attempts = attempts_on_raftd(nemesis::EventKind::thread, {{"L", "a"}, {"G", "a"}, {"F", "a"}}).attempts;
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
