@@ -1,6 +1,7 @@
 // Deterministic mode as a user runs it.
 
 #include "harness/cli/testing/ordeal_program.h"
+#include "harness/cluster/builds/find_binary.h"
 #include "simulator/supervisor/simulate.h"
 
 namespace ordeal::harness {
@@ -177,6 +178,28 @@ TEST_F(DeterministicMode, LetsACampaignContinueTheSweepOfTheNightBefore) {
   const fs::path sweep = *fs::directory_iterator(folder_ / "store/sweeps");
   EXPECT_TRUE(has_parts(read_all(sweep / "night-build-1-shard-1-of-1.jsonl"),
                         {"0; listing each thread", "1; listing each thread"}));
+}
+
+TEST_F(DeterministicMode, DoesNotBlameARemovedLeaderThatExitsBeforeItsFollowerLearnsOfTheCommit) {
+  if (!find_binary("etcd", {})) GTEST_SKIP() << "etcd is not installed: apt-get install etcd-server";
+  write_all(folder_ / "steps.yaml", R"(name: two
+description: x
+nodes: 2
+exploratory: yes
+knobs: {timing: usual}
+steps:
+  - await: {leader: L, followers: [F]}
+  - invoke: {at: L, write: 1}
+  - sleep: 6s  # until etcd accepts changes
+  - drop: {as: commit, from: L, to: F, when: {file-operation: "sync member/wal/#-#.wal", at: F}}
+  - member: {remove: L, at: L, expect: any, within: 1s}
+  - sleep: 3s
+  - kill: F
+  - heal: all
+)");
+  const Finished run = ordeal({"scenario", "./steps.yaml", "--target=etcd", "--deterministic", "--steps"});
+  EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
+  EXPECT_TRUE(contains(run.out + run.err, "whose removal is undecided"));
 }
 
 TEST_F(DeterministicMode, HoldsOnlyWhatHasReachedAPoint) {

@@ -123,7 +123,16 @@ void Executor::finish() {
   if (!on_course_) doubtful_.merge(attempted_);
   // A server that may or may not be a member is removed for certain, or the recovery would wait for it.
   for (const nemesis::Node& node : nemesis::Nodes(doubtful_)) {
-    execute(script::ChangeMember{.kind = script::ChangeMember::Kind::remove, .node = node, .at = node, .within = 20s});
+    const script::ChangeMember removal{
+        .kind = script::ChangeMember::Kind::remove, .node = node, .at = node, .within = 20s};
+    // A removed server may exit before the others know that its removal is committed. They then need its vote once
+    // more.
+    if (execute(removal).failed() && !target_.is_volatile && voters().contains(node) &&
+        environment_.cluster.processes(node).empty()) {
+      environment_.log(fmt::format("restarting {}, whose removal is undecided", node));
+      environment_.cluster.start(node);
+      execute(removal);
+    }
     if (faults_.roster().removed.contains(node)) environment_.control.retire(node);
   }
 }
