@@ -102,9 +102,12 @@ std::vector<script::Inject> faults_of(const Disturbance& disturbance, const scri
                .nodes = node,
                .seed = std::hash<std::string>()(to_string(disturbance)) % 1'000'000,
                .duration = instant}};
-    case blackout:  // no sync finishes until the power fails
-      return {{.fault = nemesis::SlowDisk{{}, 4 * instant}, .nodes = voters, .duration = 2 * instant},
-              {.fault = PowerFailure{{}, Torn::no}, .nodes = voters, .duration = instant}};
+    case blackout: {
+      const script::Inject failure{.fault = PowerFailure{{}, Torn::no}, .nodes = voters, .duration = instant};
+      if (voters.size() <= 2) return {failure};
+      // The others are a majority, which must not finish its syncs while this node is held.
+      return {{.fault = nemesis::SlowDisk{{}, 4 * instant}, .nodes = voters, .duration = 2 * instant}, failure};
+    }
     case io_error:
       return {{.fault = error_of(disturbance.point.text), .nodes = node, .duration = instant}};
     case stall:
