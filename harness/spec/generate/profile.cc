@@ -26,6 +26,7 @@ constexpr Theme themes[]{
     {"alternating majorities of four nodes", Theme::Kind::alternating_majorities, 1, 4},
     {"disruptive candidates", Theme::Kind::disruptive_candidate, 2, 0},
     {"delayed messages to the leader", Theme::Kind::lagging_leader, 3, 3, Theme::transfer},
+    {"reordered messages", Theme::Kind::reordered_messages, 3, 3},
     {"failed leadership transfers", Theme::Kind::failed_transfer, 2, 3, Theme::transfer},
 };
 

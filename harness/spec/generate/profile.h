@@ -52,6 +52,7 @@ struct Theme {
     competing_candidates,
     disruptive_candidate,
     lagging_leader,
+    reordered_messages,
     failed_transfer
   };
   enum Need : std::uint8_t { transfer = 1, large_values = 2, no_pre_vote = 4 };

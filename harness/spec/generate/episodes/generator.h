@@ -87,6 +87,7 @@ class Generator : Builder {
   void competing_candidates();
   void disruptive_candidate();
   void lagging_leader();
+  void reordered_messages();
   void failed_transfer();
   struct Sides;
   enum class Replicated : std::uint8_t { nothing, some, all };  // how much of a leader's log the pivots receive

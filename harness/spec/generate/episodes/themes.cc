@@ -13,7 +13,7 @@ void Generator::themed_episode(Theme::Kind kind) {
   using G = Generator;
   constexpr void (G::*by_kind[])(){&G::alternating_majorities, &G::restart_voters,       &G::delayed_votes,
                                    &G::competing_candidates,   &G::disruptive_candidate, &G::lagging_leader,
-                                   &G::failed_transfer};
+                                   &G::reordered_messages,     &G::failed_transfer};
   switch_load(false);
   random_.shuffle(voters_);
   (this->*by_kind[static_cast<std::size_t>(kind)])();
@@ -115,6 +115,23 @@ void Generator::lagging_leader() {
   provoke_stale_reads({leader_}, await_election({leader_}, lag));
   wait(lag, lag);
   heal(slow);
+}
+
+// Messages between the leader and one follower arrive out of order while clients write. Then the other nodes are
+// killed, so that nobody repairs what the last messages do to the receiver.
+void Generator::reordered_messages() {
+  Names sender{leader_}, receiver{followers().front()};
+  if (one_in(4)) std::swap(sender, receiver);
+  const milliseconds lag = timeouts(200);
+  const Heal reordering = delay(sender, receiver, lag, /*reorder=*/true);
+  for (int left = 10; left > 0; --left) {
+    invoke(leader_, Op::write);
+    wait(lag / 30, lag / 15);
+  }
+  const Heal down = crash(without(present(), receiver));
+  wait(lag + 100ms, lag + 200ms);
+  heal(reordering);
+  heal(down);
 }
 
 // The successor starts a term of which nobody hears, and falls behind. The next election needs its vote.
