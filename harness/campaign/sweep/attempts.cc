@@ -116,13 +116,18 @@ void sort_by_novelty(std::vector<SweepAttempt>& attempts, std::uint64_t seed) {
     return std::tuple(last.kind, last.point.kind, nemesis::is_output(last.point.text));
   };
   // The same file operation stores a vote in one script and a replaced entry in another, so scripts and nodes take
-  // turns.
+  // turns. The other points take turns by name.
   const auto group_of = [&](const SweepAttempt& one) {
     return is_file_point(one) ? std::tuple(kind_of(one), one.script, one.disturbances.back().node())
                               : std::tuple(kind_of(one), std::size_t{0}, one.context);
   };
   interleave(attempts, group_of,
              [](const SweepAttempt& one) { return is_file_point(one) && one.hits_subject ? 3U : 1U; });
+  // The name of a message is only its size, which says less than the script that sends it.
+  const auto script_of_message = [&](const SweepAttempt& one) {
+    return std::pair(kind_of(one), one.disturbances.back().point.kind == nemesis::EventKind::message ? one.script : 0);
+  };
+  interleave(attempts, script_of_message, [](const SweepAttempt&) { return 1U; });
   interleave(attempts, kind_of, turn_size);
 }
 

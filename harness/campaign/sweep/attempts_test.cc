@@ -60,6 +60,19 @@ TEST(SweepAttempts, BeginWithTheNodeWhoseStateWasPrepared) {
   }
 }
 
+TEST(SweepAttempts, DisturbAMessageOfEachScriptBeforeASecondOfAny) {
+  constexpr auto message = nemesis::EventKind::message;
+  auto attempts = attempts_on_raftd(message, {{"G", "1 bytes", "L"}, {"G", "2 bytes", "L"}}).attempts;
+  for (const SweepAttempt& other : attempts_on_raftd(message, {{"F", "1 bytes", "L"}}).attempts)
+    attempts.emplace_back(other).script = 1;
+  sort_by_novelty(attempts, 1);
+  std::vector<std::size_t> scripts;
+  for (const SweepAttempt& attempt : attempts) {
+    if (attempt.disturbances.back().kind == generate::Disturbance::Kind::request) scripts.push_back(attempt.script);
+  }
+  EXPECT_THAT(scripts, ::testing::ElementsAre(0, 1, 0));
+}
+
 TEST(ThreadPoints, NameALogLineByTheWordsThatAreTheSameInEveryRun) {
   for (const auto& [line, name] : {std::pair{"12:00:01 n2 won term 7\nnext line", "prints won term"},
                                    {R"({"id":"69d88a3f","msg":"voted"})", "prints id msg voted"},
