@@ -13,9 +13,8 @@
 
 namespace ordeal::harness {
 
-std::string sha256_of_file(const std::filesystem::path& path, std::size_t skipped_bytes) {
+std::string sha256_of_file(const std::filesystem::path& path) {
   const os::Descriptor file = os::open_file(path);
-  ::lseek(file.get(), static_cast<off_t>(skipped_bytes), SEEK_SET);
   const std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)> hash(EVP_MD_CTX_new(), EVP_MD_CTX_free);
   if (!hash || EVP_DigestInit(hash.get(), EVP_sha256()) != 1) return "";
   std::array<char, 65536> block;

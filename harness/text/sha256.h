@@ -8,7 +8,7 @@
 namespace ordeal::harness {
 
 // In hexadecimal, as sha256sum prints it; empty if the file cannot be read.
-std::string sha256_of_file(const std::filesystem::path& path, std::size_t skipped_bytes = 0);
+std::string sha256_of_file(const std::filesystem::path& path);
 std::string sha256_of_text(const std::string& text);
 
 }  // namespace ordeal::harness

@@ -68,7 +68,11 @@ TEST_F(DeterministicMode, GivesNodesAnEnvironmentOfOneSizeInEveryShell) {
 }
 
 TEST_F(DeterministicMode, RepeatsARunOrItsBundleWithACopyOfTheBinary) {
-  ASSERT_EQ(run_steps("rm -f data/*").exit_code, 1);
+  write_target("rm -f data/*");
+  write_all(folder_ / "long.yaml", read_all(folder_ / "steps.yaml") + "  - sleep: 10s\nexploratory: true\n");
+  ASSERT_EQ(ordeal({"scenario", "./long.yaml", "--target=./mine.yaml", "--deterministic", "--run-dir=run"}).exit_code,
+            1);
+  ASSERT_TRUE(exists(folder_ / "run/nodes/n1/frozen"));
   fs::copy(fs::path(ORDEAL_PROGRAM).replace_filename("raftd"), folder_);
   ASSERT_EQ(ordeal({"report", "run", "--bundle", "--to=bundle.tar.gz"}).exit_code, 0);
   for (const char* source : {"run", "bundle.tar.gz"}) {

@@ -38,18 +38,19 @@ class UnpackedFile : private std::streambuf, public std::istream {
   std::array<char, 1 << 16> buffer_;
 };
 
-// The command of a start names the program by a path that differs between machines.
-std::string_view without_command(std::string_view line) {
+// The command of a start names the program by a path that differs between machines. So the size of the logs differs
+// too, which the history records when it copies them at a violation.
+std::string_view portable_part(std::string_view line) {
+  if (line.find(R"("f":"frozen")") != std::string_view::npos) return line.substr(0, line.find(R"("bytes":)"));
   const bool is_start = line.starts_with(harness_mark) && line.substr(harness_mark.size()).starts_with(starting_mark);
   return is_start ? line.substr(0, line.find('/')) : line;
 }
 
 // Hashes in pieces, so that a long log takes little memory.
-std::string hash_log(const fs::path& path) {
-  std::ifstream log(path);
+std::string hash_lines(std::ifstream log) {
   std::string text;
   for (std::string line; std::getline(log, line);) {
-    text.append(without_command(line)) += '\n';
+    text.append(portable_part(line)) += '\n';
     if (text.size() > 1 << 20) text = sha256_of_text(text);
   }
   return sha256_of_text(text);
@@ -78,7 +79,7 @@ std::string first_differing_line(const std::string& name, const RunDirectory& on
     std::string was, is;
     std::getline(first, was);
     std::getline(second, is);
-    if (without_command(was) == without_command(is) || (number == 1 && name == hashed_history)) continue;
+    if (portable_part(was) == portable_part(is) || (number == 1 && name == hashed_history)) continue;
     const auto same = static_cast<std::size_t>(std::ranges::mismatch(was, is).in1 - was.begin());
     const std::size_t from = same - std::min<std::size_t>(same, 60);
     return fmt::format("{}:{}: the first run has \"{}\"; the second has \"{}\"", name, number,
@@ -113,11 +114,11 @@ SimulationRecord read_simulation(const fs::path& file) {
 
 std::map<std::string, std::string> hash_run_files(const RunDirectory& folder) {
   std::string first_line;  // it holds the real date and the command line
-  std::getline(std::ifstream(folder.history()), first_line);
-  std::map<std::string, std::string> hashes{
-      {std::string(hashed_history), sha256_of_file(folder.history(), first_line.size() + 1)}};
+  std::ifstream history(folder.history());
+  std::getline(history, first_line);
+  std::map<std::string, std::string> hashes{{std::string(hashed_history), hash_lines(std::move(history))}};
   const auto add = [&](const fs::path& name) {
-    if (exists(folder.path() / name)) hashes[name] = hash_log(folder.path() / name);
+    if (exists(folder.path() / name)) hashes[name] = hash_lines(std::ifstream(folder.path() / name));
   };
   add("adapter.log");
   for (const fs::path& node : fs::directory_iterator(folder.path() / "nodes")) {
