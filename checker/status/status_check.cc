@@ -32,6 +32,7 @@ struct Node {
 struct FollowersLog {
   NodeStatus answer;
   int answers_of_leader = 0;  // since then
+  bool is_confirmed = false;  // by the next status of the follower
 };
 
 std::optional<NodeStatus> answer_of(const Event& event) {
@@ -217,7 +218,7 @@ struct StatusCheck::State {
   }
 
   void check_log(const NodeStatus& answer) {
-    withdraw_if_contradicted(answer);
+    confirm_or_withdraw(answer);
     const auto leader = answer.term ? leaders.find(*answer.term) : leaders.end();
     if (leader == leaders.end() || !leader->second.log_end || !answer.log_end) return;
     if (answer.node != leader->second.node) {
@@ -232,9 +233,10 @@ struct StatusCheck::State {
   }
 
   // The follower's earlier status may have combined fields from before and after a new term or a truncation.
-  void withdraw_if_contradicted(const NodeStatus& answer) {
+  void confirm_or_withdraw(const NodeStatus& answer) {
     const auto waiting = uncompared.find(answer.node);
     if (waiting == uncompared.end()) return;
+    waiting->second.is_confirmed = true;
     const NodeStatus& earlier = waiting->second.answer;
     if (answer.term != earlier.term || answer.log_end < earlier.log_end) uncompared.erase(waiting);
   }
@@ -245,6 +247,7 @@ struct StatusCheck::State {
     if (follower.term != leader.term) return follower.term < leader.term;
     if (++log.answers_of_leader < 2) return false;
     if (follower.log_end <= leader.last_index()) return true;
+    if (!log.is_confirmed) return false;
     complain(
         {.kind = Kind::stale_entries,
          .anomaly = "stale entries",

@@ -98,6 +98,7 @@ TEST(StatusCheck, AFollowerWithAnEntryOfThePresentTermHasNoneThatItsLeaderLacks)
     const char* about;
     std::vector<Log> logs;
     bool is_wrong;
+    int repeats = 2;  // of each status of the follower
   } cases[] = {
       {"it keeps two", {elected, longer, leads, leads}, true},
       {"the leader's first answer may be older than the follower's",
@@ -108,7 +109,9 @@ TEST(StatusCheck, AFollowerWithAnEntryOfThePresentTermHasNoneThatItsLeaderLacks)
       {"it leads again in a later term", {elected, longer, leads, {"n1", L, 4, 7, 7}, {"n1", L, 4, 7, 7}}, false},
       {"the follower knows a later term", {elected, {"n2", F, 3, 7, 9}, leads, leads}, false},
       {"the end of the log only repeats the commit index", {elected, {"n2", F, 2, 9, 9}, leads, leads}, false},
-      {"it still keeps them in its next status", {elected, longer, leads, longer, leads}, true},
+      {"it still keeps them in its next status", {elected, longer, leads, longer, leads}, true, 1},
+      {"its next status is late, and confirms them", {elected, longer, leads, leads, longer, leads}, true, 1},
+      {"its next status is late, and lacks them", {elected, longer, leads, leads, {"n2", F, 2, 7, 7}, leads}, false, 1},
       {"its term was read before a newer leader's entries", {elected, longer, leads, {"n2", F, 3, 7, 9}, leads}, false},
       {"the end of its log was read before a truncation", {elected, longer, leads, {"n2", F, 2, 7, 7}, leads}, false},
       {"the leader's log index stayed behind a snapshot when it was elected",
@@ -118,12 +121,13 @@ TEST(StatusCheck, AFollowerWithAnEntryOfThePresentTermHasNoneThatItsLeaderLacks)
        {elected, longer, {"n1", L, 2, 9, 7}, {"n1", L, 2, 9, 7}},
        false},
   };
-  for (const auto& [about, logs, is_wrong] : cases) {
+  for (const auto& [about, logs, is_wrong, repeats] : cases) {
     StatusCheck check;
     for (const Log& log : logs) {
-      check.observe(of_nemesis(
-          1, status_observation,
-          {{"node", log.node}, {"role", log.role}, {"term", log.term}, {"commit", log.commit}, {"log_end", log.end}}));
+      const Map status{
+          {"node", log.node}, {"role", log.role}, {"term", log.term}, {"commit", log.commit}, {"log_end", log.end}};
+      for (int left = std::string_view(log.node) == "n2" ? repeats : 1; left > 0; --left)
+        check.observe(of_nemesis(1, status_observation, status));
     }
     EXPECT_EQ(check.anomaly(), is_wrong ? "stale entries" : "") << about;
   }
