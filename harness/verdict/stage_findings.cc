@@ -134,7 +134,13 @@ Finding check_liveness(const Plan& plan, const RunStages& stages) {
     }
   }
   const bool asked_some = stages.recoveries.size() < static_cast<std::size_t>(plan.nodes);
-  if (!missing.empty()) {
+  const auto changes_members = [](const ExecutedStep& step) { return step.text.starts_with("member:"); };
+  if (!missing.empty() && stages.interrupted && std::ranges::any_of(stages.steps, changes_members)) {
+    // After a signal, the executor does not wait for undecided changes, so a node may have been removed.
+    finding.verdict = Verdict::unknown;
+    finding.summary = "the run was interrupted, and its membership may not have been settled";
+    finding.details = missing;
+  } else if (!missing.empty()) {
     finding.verdict = Verdict::unavailable;
     finding.summary = missing.front();
     finding.details.assign(missing.begin() + 1, missing.end());

@@ -48,6 +48,17 @@ TEST(Liveness, NamesTheNodeAndWhatItAnswered) {
             "n2 served no linearizable read within 20 s after all faults were healed; last error: refused");
 }
 
+TEST(Liveness, IsUnknownIfASignalMayHaveLeftARemovalUndecided) {
+  for (const auto& [step, stage_name, verdict] :
+       {std::tuple{"member: {remove: F, at: L, expect: any}", stage::interrupted, Verdict::unknown},
+        {"member: {remove: F, at: L, expect: any}", stage::ended, Verdict::unavailable},
+        {"kill: F", stage::interrupted, Verdict::unavailable}}) {
+    RunStages stages = stages_of({stage_event(stage_name), recovered("n2", {}), stage_event(stage::ended)});
+    stages.steps.emplace_back().text = step;
+    EXPECT_EQ(check_liveness(plan_of_three(), stages).verdict, verdict) << step << ", " << stage_name;
+  }
+}
+
 TEST(Liveness, DoesNotClaimToHaveWaitedForANodeThatHadEnded) {
   const checker::Event gone = recovery_event({.node = "n2", .after = {}, .last_error = "refused", .ended = true});
   const checker::Finding finding = check_liveness(plan_of_three(), stages_of({gone, stage_event(stage::ended)}));
