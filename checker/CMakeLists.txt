@@ -130,6 +130,8 @@ checker_part(checker_properties
   causal_reverse/causal_reverse_check.cc
   monotonic/monotonic_check.cc
   unique/unique_check.cc
+  log/log_check.cc
+  log/log_operation.cc
   queue/queue_order.cc
   queue/queue_evidence.cc
   queue/queue_check.cc

@@ -42,6 +42,11 @@ struct Event {
   bool operator==(const Event&) const = default;
 };
 
+// Whether an operation with this name is known to change nothing.
+inline bool only_observes(const std::string& f) {
+  return f == "read" || f == "watch" || f == "poll";
+}
+
 using History = std::vector<Event>;
 
 }  // namespace ordeal::checker

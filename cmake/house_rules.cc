@@ -63,10 +63,10 @@ const std::vector<Folder> folders = {
 // Layers: a directory may include only those before it, so that there are no cycles. "." stands for the files that are
 // in no subdirectory.
 const std::vector<std::string> checker_layers = {
-    ".",    "models",         "streaming",    "linearizability", "transactions", "sessions", "set",      "counter",
-    "bank", "causal_reverse", "monotonic",    "unique",          "queue",        "lock",     "watch",    "etcd",
-    "raft", "status",         "availability", "coverage",        "statistics",   "formats",  "pipeline", "testing",
-    "fuzz", "bench"};
+    ".",       "models",         "streaming", "linearizability", "transactions", "sessions",   "set",     "counter",
+    "bank",    "causal_reverse", "monotonic", "unique",          "queue",        "log",        "lock",    "watch",
+    "etcd",    "raft",           "status",    "availability",    "coverage",     "statistics", "formats", "pipeline",
+    "testing", "fuzz",           "bench"};
 const std::vector<std::string> linearizability_layers = {"problem",  "appends", "revisions", "zones",
                                                          "frontier", "search",  "witness",   "."};
 

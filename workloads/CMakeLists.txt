@@ -1,7 +1,7 @@
 # PURE. What clients do.
 ordeal_library(workloads
   SOURCES append.cc bank.cc causal_reverse.cc compare_and_set.cc counter.cc list_append.cc lock.cc long_fork.cc mixed.cc
-          monotonic.cc number_list.cc queue.cc register.cc set.cc transactions.cc txn.cc watch.cc workload.cc
+          log.cc monotonic.cc number_list.cc queue.cc register.cc set.cc transactions.cc txn.cc watch.cc workload.cc
   LINK checker)
 ordeal_test(workloads_test
   SOURCES append_test.cc bank_test.cc causal_reverse_test.cc counter_test.cc list_append_test.cc lock_test.cc long_fork_test.cc

@@ -18,6 +18,7 @@
 #include "workloads/counter.h"
 #include "workloads/list_append.h"
 #include "workloads/lock.h"
+#include "workloads/log.h"
 #include "workloads/long_fork.h"
 #include "workloads/mixed.h"
 #include "workloads/monotonic.h"
@@ -54,7 +55,8 @@ using Workloads = Kinds<RegisterSpec,       //
                         WatchSpec,          //
                         LongForkSpec,       //
                         CausalReverseSpec,  //
-                        MonotonicSpec>;
+                        MonotonicSpec,      //
+                        LogSpec>;
 using WorkloadSpec = Workloads::Spec;
 
 std::string_view name_of(const WorkloadSpec& spec);

@@ -57,7 +57,7 @@ struct Breach {
 
 // Everything except a read needs the agreement of a majority, so it counts as a write.
 bool is_write(const Event& event) {
-  return event.f != "read" && event.f != "watch";
+  return !only_observes(event.f);
 }
 
 std::string most_frequent(const std::map<std::string, nanoseconds>& causes) {

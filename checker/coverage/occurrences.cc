@@ -45,7 +45,7 @@ Occurrences::Node& Occurrences::node(const std::string& name) {
 }
 
 void Occurrences::client_event(const Event& event) {
-  const bool read = event.f == "read" || event.f == "watch";
+  const bool read = only_observes(event.f);
   if (event.type == EventType::invoke) {
     Node& asked = node(event.node);
     if (read) {

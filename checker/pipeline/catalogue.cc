@@ -8,6 +8,7 @@
 #include "checker/counter/counter_judge.h"
 #include "checker/lock/lock_check.h"
 #include "checker/lock/reentrant_lock.h"
+#include "checker/log/log_check.h"
 #include "checker/monotonic/monotonic_check.h"
 #include "checker/queue/queue_check.h"
 #include "checker/sessions/session_check.h"
@@ -150,6 +151,11 @@ std::vector<Judge> table() {
        .promise =
            "nothing is lost: every enqueued value is dequeued, in any order, before the queue is last seen empty",
        .event_check = [] { return queue_judge(QueuePromise::total); }},
+      {.name = "log",
+       .operations = "send v -> [offset, v], poll {from} -> [[offset, v], ...]; or those of Jepsen's Kafka test",
+       .promise = "each acknowledged record keeps one offset, and consumers receive all records in order",
+       .event_check = [] { return log_check(UnseenRecords::checked); },
+       .check_of_run = [] { return log_check(UnseenRecords::ignored); }},
       {.name = "watch",
        .operations = "change {k: v} -> revision, watch {from} -> [[revision, k, v, previous], ...]",
        .promise =

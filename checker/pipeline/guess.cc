@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "checker/lock/lock_check.h"
+#include "checker/log/log_operation.h"
 #include "checker/models/mutex.h"
 #include "checker/unique/unique_check.h"
 
@@ -30,6 +31,7 @@ enum class WordKind : std::uint8_t {
   watch,
   generate,
   insert,
+  log,
   past
 };
 
@@ -49,7 +51,8 @@ constexpr Word words[] = {
     {"transfer", WordKind::transfer}, {"enqueue", WordKind::queue},   {"dequeue", WordKind::queue},
     {"drain", WordKind::queue},       {"change", WordKind::watch},    {"watch", WordKind::watch},
     {"read-at", WordKind::past},      {"events", WordKind::past},     {"generate", WordKind::generate},
-    {"insert", WordKind::insert},
+    {"insert", WordKind::insert},     {"send", WordKind::log},        {"poll", WordKind::log},
+    {"assign", WordKind::log},        {"subscribe", WordKind::log},
 };
 
 // Functions that identify objects for which there is no judge.
@@ -57,8 +60,7 @@ struct Unjudged {
   std::string_view f, what;
 };
 constexpr Unjudged unjudged[] = {
-    {"send", "a log of messages"},      {"poll", "a log of messages"}, {"assign", "a log of messages"},
-    {"subscribe", "a log of messages"}, {"echo", "an echo server"},
+    {"echo", "an echo server"},
 };
 
 // Other words for functions that some judge understands.
@@ -157,6 +159,7 @@ void JudgeGuesser::see(const CompactEvent& event, const Vocabulary& vocabulary) 
 void JudgeGuesser::note_accesses(const Value& transaction) {
   const List* list = transaction.get_if<List>();
   if (list == nullptr || writes_twice_) return;
+  log_transactions_ = log_transactions_ || is_log_transaction(transaction);
   for (const Value& access : *list) {
     const std::string* f = access_function(access);
     if (f == nullptr || *f == "r" || *f == "read") continue;
@@ -230,6 +233,7 @@ JudgeGuess JudgeGuesser::guess_transactions() const {
 
 JudgeGuess JudgeGuesser::guess(const Vocabulary& vocabulary) const {
   const Functions saw = functions(vocabulary);
+  if (saw(WordKind::log) || log_transactions_) return chosen("log", "the history sends records to logs and polls them");
   if (saw.unjudged != nullptr) return none_yet(fmt::format("{} (\"{}\")", saw.unjudged->what, saw.unjudged->f));
   if (!saw.unknown.empty()) {
     return {.judge = nullptr,

@@ -58,6 +58,7 @@ class JudgeGuesser {
   bool inserts_pairs_ = true;  // every insert looks like one of Jepsen's G2 test
   bool times_ = false;         // some inc returned [time, number]
   Atom last_added_ = Atom::absent();
+  bool log_transactions_ = false;
   bool adds_again_ = false;  // the same number was added twice in a row
   // Whether each transaction only reads, or only writes 1 to a single register; and whether one reads several.
   bool inserts_only_ = true, reads_groups_ = false;

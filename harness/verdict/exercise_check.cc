@@ -27,7 +27,7 @@ void ExerciseCheck::observe(const checker::Event& event) {
   }
   if (event.type == invoke) return;
   const bool has_step_key = event.key && !check_of_step_key(*event.key).empty();
-  const bool wrote = event.type == ok && event.f != "read" && event.f != "watch";
+  const bool wrote = event.type == ok && !checker::only_observes(event.f);
   steps_wrote_ |= wrote && has_step_key;
   if (!stages_.load_began || stages_.load_ended) return;
   anyone_wrote_ |= wrote;

@@ -31,6 +31,7 @@ workloads::Operation operation_named(const std::string& name) {
   if (name == "delete") return {"write", "7", checker::Nil{}};
   if (name == "increment") return {name, "7", checker::Map{{"delta", 1}, {"session", "s"}, {"serial", 1}}};
   if (name == "append-txn") return {name, "", checker::List{Value(checker::List{"append", "7", 1})}};
+  if (name == "poll") return {name, "7", checker::Map{{"from", 0}}};
   if (name == "change") return {name, "", checker::Map{{"7", 41}}};
   if (name == "watch") return {name, "", checker::Map{{"from", 0}, {"for", 100}}};
   return {name, "7", Value(41)};

@@ -1,5 +1,6 @@
 #include "harness/cluster/adapter/adapter_client.h"
 
+#include <algorithm>
 #include "harness/cluster/clients/classify.h"
 #include "harness/cluster/clients/watch_response.h"
 
@@ -47,7 +48,19 @@ std::optional<List> changes_told(const AdapterResponse& answer) {
   return changes;
 }
 
+bool is_log_record(const Value& record) {
+  const List* pair = record.get_if<List>();
+  const auto* offset = pair != nullptr && pair->size() == 2 ? pair->front().get_if<std::int64_t>() : nullptr;
+  return offset != nullptr && *offset >= 0;
+}
+
 Outcome outcome_of_ok(const Operation& operation, const AdapterResponse& answer) {
+  if (operation.f == "send") return {EventType::ok, List{answer.value.value_or(Value()), operation.value}, ""};
+  if (operation.f == "poll") {
+    if (!answer.list || !std::ranges::all_of(*answer.list, is_log_record))
+      return unknown_outcome(operation, "bad-answer");
+    return {EventType::ok, *answer.list, ""};
+  }
   if (operation.f == "txn") {
     if (!answers(answer, operation)) return unknown_outcome(operation, "bad-answer");
     return {EventType::ok, *answer.accesses, ""};

@@ -109,7 +109,7 @@ bool contains(const std::vector<std::string>& names, const std::string& name) {
 
 bool AdapterAbilities::does_itself(std::string_view f) const {
   const bool is_of_a_queue = f == "enqueue" || f == "dequeue" || f == "drain";
-  return (is_of_a_queue || f == "append-txn") && contains(operations, std::string(f));
+  return (is_of_a_queue || f == "append-txn" || f == "send" || f == "poll") && contains(operations, std::string(f));
 }
 
 std::string greeting() {

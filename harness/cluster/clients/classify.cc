@@ -44,7 +44,7 @@ Classification classify_answer(const Attempt& attempt) {
 }  // namespace
 
 OperationKind operation_kind(const std::string& f) {
-  if (f == "read" || f == "watch") return OperationKind::read;
+  if (checker::only_observes(f)) return OperationKind::read;
   if (f == "cas" || f == "cas-all") return OperationKind::cas;
   return OperationKind::write;
 }

@@ -31,7 +31,7 @@ namespace ordeal::harness {
 
 enum class OperationKind : std::uint8_t { read, write, cas };  // write: every change that is not a cas
 
-// "read" and "watch" are reads, "cas" and "cas-all" are cas, and every other name may stand for a change.
+// "read", "watch" and "poll" are reads, "cas" and "cas-all" are cas, and every other name may stand for a change.
 OperationKind operation_kind(const std::string& f);
 
 struct Attempt {

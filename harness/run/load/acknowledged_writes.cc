@@ -43,12 +43,12 @@ std::string_view AcknowledgedWrites::lenient_check_of(const Event& event) const 
   if (check == "linearizable")
     return (is_of_step ? promised_.step_registers : promised_.registers).empty() ? "" : check;
   if (check == "txn") return promised_.transactions.empty() ? "" : check;
-  constexpr std::string_view lenient[] = {"bank", "causal-reverse", "long-fork", "monotonic", "watch"};
+  constexpr std::string_view lenient[] = {"bank", "causal-reverse", "log", "long-fork", "monotonic", "watch"};
   return std::ranges::count(lenient, check) > 0 ? check : "";
 }
 
 void AcknowledgedWrites::observe(const Event& event) {
-  if (event.process == checker::nemesis_process || event.f == "read" || event.f == "watch") return;
+  if (event.process == checker::nemesis_process || checker::only_observes(event.f)) return;
   if (event.type == EventType::ok && event.key) keys_.insert(*event.key);
   const std::string_view check = lenient_check_of(event);
   if (check.empty()) return;
@@ -81,7 +81,7 @@ void AcknowledgedWrites::apply(std::string_view check, const Event& invocation, 
     if (is_certain || amount > 0) balance.max += amount;
   };
   const std::string& f = invocation.f;
-  if (check == "causal-reverse") {
+  if (check == "causal-reverse" || check == "log") {
     append(invocation.key.value(), argument);
   } else if (f == "write" || f == "cas") {
     write(invocation.key.value(), f == "cas" ? entries_or_none<List>(argument).at(1) : argument);
@@ -100,6 +100,11 @@ void AcknowledgedWrites::apply(std::string_view check, const Event& invocation, 
 }
 
 std::string AcknowledgedWrites::missing_from(const Event& read) const {
+  if (read.f == "poll") {
+    List polled;
+    for (const Value& record : entries_or_none<List>(read.value)) polled.push_back(record.get_if<List>()->back());
+    return mismatch(read.key.value(), polled);
+  }
   if (read.key) return mismatch(*read.key, read.value);
   Map values = accesses_of_kind(read.value, "r");
   for (const auto& [account, balance] : entries_or_none<Map>(read.value))

@@ -70,7 +70,9 @@ std::vector<workloads::WorkloadSpec> possible_workloads(const Plan& plan, const 
   workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) {
     Spec spec;
     if constexpr (requires { spec.readers; }) spec.readers = readers;
-    std::size_t times = std::is_same_v<Spec, workloads::WatchSpec> ? 8 : 1;  // no mix has watches
+    constexpr bool is_never_mixed =
+        std::is_same_v<Spec, workloads::WatchSpec> || std::is_same_v<Spec, workloads::LogSpec>;
+    std::size_t times = is_never_mixed ? 8 : 1;
     if constexpr (std::is_same_v<Spec, workloads::MixedSpec>) {
       DrawnMix drawn{spec, target, draw};
       Spec::describe(drawn);

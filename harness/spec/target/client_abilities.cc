@@ -99,6 +99,8 @@ std::string why_excluded(const workloads::WorkloadSpec& workload, const Target& 
 }
 
 std::string why_not_able(const ClientSpec& client, const std::string& f, const std::string& read_mode) {
+  if ((f == "send" || f == "poll") && client.kind != ClientKind::adapter)
+    return "cannot send or poll records: logs need an adapter";
   switch (client.kind) {
     case ClientKind::raftd:
       return "";

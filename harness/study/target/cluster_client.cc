@@ -70,9 +70,10 @@ TracedOutcome ClusterClient::perform_anywhere(const workloads::Operation& operat
 
 TracedOutcome ClusterClient::await_service() {
   if (why_unable("write").empty()) return perform_anywhere({"write", "first", 1});
-  // Neither changes what the examples of the workloads expect.
-  for (const workloads::Operation& operation : {workloads::Operation{"dequeue", "probe", checker::Nil{}},
-                                                workloads::ListAppendSpec::examples().at(1).operation}) {
+  // None changes what the examples of the workloads expect.
+  for (const workloads::Operation& operation :
+       {workloads::Operation{"dequeue", "probe", checker::Nil{}}, workloads::LogSpec::examples().front().operation,
+        workloads::ListAppendSpec::examples().at(1).operation}) {
     if (spec_.running && spec_.running->does_itself(operation.adapter_name())) return perform_anywhere(operation);
   }
   return {{checker::EventType::ok, checker::Nil{}, ""}};

@@ -1,0 +1,357 @@
+#include "checker/log/log_check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <stdexcept>
+#include <unordered_map>
+
+#include "checker/evidence.h"
+#include "checker/history.h"
+#include "checker/log/log_operation.h"
+
+namespace ordeal::checker {
+namespace {
+
+// In the order of the report.
+enum class LogAnomaly : std::uint8_t {
+  lost,
+  inconsistent,
+  duplicate,
+  aborted,
+  unexpected,
+  skip,
+  poll_order,
+  send_order,
+  unseen
+};
+
+std::string name_of_anomaly(LogAnomaly kind) {
+  constexpr const char* names[]{"lost record",       "inconsistent offsets", "duplicate record",
+                                "aborted read",      "unexpected record",    "poll skip",
+                                "nonmonotonic poll", "nonmonotonic send",    "unseen record"};
+  return names[static_cast<std::size_t>(kind)];
+}
+
+bool has_happened(const OperationPlace& operation) {
+  return operation.call != OperationPlace::nowhere;
+}
+
+struct LogViolation {
+  std::string key, sentence;
+  OperationPlace culprit;
+  std::vector<OperationPlace> others{};
+};
+
+// Counts the violations of each kind, and keeps the earliest.
+struct LogViolations {
+  std::map<LogAnomaly, std::pair<LogViolation, std::size_t>> by_kind;
+
+  void add(LogAnomaly kind, LogViolation violation) {
+    const auto rank = [](const LogViolation& one) { return std::tie(one.culprit.completion, one.key, one.sentence); };
+    violation.sentence.insert(0,
+                              name_of_anomaly(kind) + (violation.key.empty() ? "" : " in log " + violation.key) + ": ");
+    auto& [first, count] = by_kind[kind];
+    if (count++ == 0 || rank(violation) < rank(first)) first = std::move(violation);
+  }
+};
+
+class LogCheck final : public ObjectCheck {
+ public:
+  explicit LogCheck(UnseenRecords unseen) : unseen_(unseen) {}
+
+  void begin_with(const Value& initial) override {
+    if (!initial.is_nil()) throw std::invalid_argument("log takes no initial value");
+  }
+
+  void observe(const Event& event) override {
+    const std::string& f = event.f;
+    if (event.process == nemesis_process || transaction_ || f == "debug-topic-partitions") return;
+    if (f == "send" || f == "poll") {
+      event.type == EventType::invoke ? invoke(event) : complete(event);
+    } else if (f == "assign" || f == "subscribe") {
+      reassign(event);
+    } else if (f == "txn") {
+      transaction_ = event.index;
+    } else if (f != "crash") {
+      throw MalformedHistory(
+          event.index,
+          fmt::format(
+              "the model log does not support the operation {}; it supports send, poll, assign, subscribe and crash",
+              in_words(f)));
+    }
+    if (event.type == EventType::info) clients_.erase(event.process);
+  }
+
+  const std::optional<std::string>& violation() const override { return first_violation_; }
+
+  std::string anomaly() const override {
+    const LogViolations found = conclude().first;
+    return found.by_kind.empty() ? "" : name_of_anomaly(found.by_kind.begin()->first);
+  }
+
+  Finding finding(const History& history) const override {
+    if (transaction_) {
+      return {"log", Verdict::unknown,
+              fmt::format("the history has Kafka transactions (event {}), which ordeal does not check; record it "
+                          "without transactions",
+                          *transaction_)};
+    }
+    const auto [found, unpolled] = conclude();
+    Finding finding{"log", polled_ > 0 ? Verdict::valid : Verdict::not_exercised,
+                    fmt::format("{} of {} records were polled, each at one offset and in order", polled_, records_)};
+    for (const auto& [kind, entry] : found.by_kind) {
+      const auto& [first, count] = entry;
+      const std::string sentence = first.sentence + (count > 1 ? fmt::format(" (and {} more)", count - 1) : "");
+      if (finding.witness) {
+        finding.details.push_back(sentence);
+        continue;
+      }
+      std::string explanation = "See " + named_with_events(history, first.culprit);
+      for (const OperationPlace& other : first.others) explanation += " and " + named_with_events(history, other);
+      finding = {"log",
+                 Verdict::invalid,
+                 sentence,
+                 {},
+                 witness_of(history, first.key, first.culprit, first.others,
+                            fmt::format("{}. They show this {}.", explanation, first.sentence))};
+    }
+    if (finding.verdict != Verdict::valid || unpolled == 0) return finding;
+    return {
+        "log", Verdict::unknown,
+        fmt::format(
+            "no poll reached {} of the acknowledged records; end the history by polling each log until a poll is empty",
+            unpolled)};
+  }
+
+  std::size_t bytes() const override { return records_ * (sizeof(Entry) + 64); }
+  std::optional<std::size_t> objects() const override { return logs_.size(); }
+  std::string initially() const override { return "empty"; }
+
+ private:
+  struct Sighting {
+    std::int64_t offset = -1;  // -1: none
+    OperationPlace by{};
+  };
+  struct Record {
+    OperationPlace send, poll;  // its first poll
+    EventType outcome = EventType::info;
+    Sighting placed;
+  };
+  using Entry = std::pair<const Value, Record>;
+  struct Jump {
+    OperationPlace before, after;
+  };
+  struct Log {
+    std::unordered_map<Value, Record, ValueHash> records;
+    std::unordered_map<std::int64_t, const Entry*> by_offset;
+    std::map<std::tuple<std::int64_t, std::int64_t, bool>, Jump>
+        jumps;  // by both offsets, and whether two polls have them
+    Sighting highest;
+    OperationPlace last_full_poll;
+  };
+  struct Client {
+    std::uint64_t call = 0;
+    std::optional<std::int64_t> from;
+    std::vector<Record*> sending;
+    std::unordered_map<std::string, Sighting> polled, sent;  // by key
+  };
+
+  void invoke(const Event& event) {
+    Client& client = clients_[event.process];
+    client.call = event.index;
+    client.from = event.value.integer_at("from");
+    for (const LogAccess& access : log_accesses(event)) {
+      if (!access.is_send) continue;
+      auto& [value, record] = entry_of(logs_[access.key], *access.records.front().value);
+      if (has_happened(record.send) && record.outcome != EventType::fail) {
+        throw MalformedHistory(event.index,
+                               fmt::format("{} was already sent at event {}; the values of a log must be unique",
+                                           in_words(value), record.send.call));
+      }
+      record.send = {.call = event.index};
+      record.outcome = EventType::info;
+      client.sending.push_back(&record);
+    }
+  }
+
+  void complete(const Event& event) {
+    Client& client = clients_[event.process];
+    const OperationPlace operation{client.call, event.index};
+    const bool is_ok = event.type == EventType::ok;
+    for (Record* record : client.sending) {
+      record->send = operation;
+      record->outcome = event.type;
+    }
+    client.sending.clear();
+    if (event.f == "send") last_send_ = event.index;
+    bool is_empty_poll = event.f == "poll" && is_ok;
+    for (const LogAccess& access : log_accesses(event)) {
+      is_empty_poll &= access.records.empty();
+      if (!access.is_send) poll(access, client, operation);
+      if (access.is_send && is_ok && access.records.front().offset) acknowledge(access, client, operation);
+    }
+    if (is_empty_poll && !event.key) last_empty_poll_ = operation;
+    if (event.f == "poll" && is_ok && event.key && (client.from || is_empty_poll))
+      logs_[*event.key].last_full_poll = operation;
+    if (event.f == "poll" && !is_ok) client.polled.clear();
+  }
+
+  void reassign(const Event& event) {
+    rebalances_ |= event.f == "subscribe";
+    const List* keys = event.value.get_if<List>();
+    if (event.type != EventType::invoke) return;
+    const auto is_dropped = [&](const auto& position) {
+      return keys == nullptr || std::ranges::count(*keys, position.first, unquoted) == 0;
+    };
+    Client& client = clients_[event.process];
+    std::erase_if(client.polled, is_dropped);
+    std::erase_if(client.sent, is_dropped);
+  }
+
+  void acknowledge(const LogAccess& access, Client& client, OperationPlace operation) {
+    const Sighting now{*access.records.front().offset, operation};
+    const Sighting before = std::exchange(client.sent[access.key], now);
+    place(logs_[access.key], access.key, *access.records.front().value, now);
+    if (now.offset >= before.offset) return;
+    report(LogAnomaly::send_order, {access.key,
+                                    fmt::format("a producer got offset {} after offset {}", now.offset, before.offset),
+                                    operation,
+                                    {before.by}});
+  }
+
+  void poll(const LogAccess& access, Client& client, OperationPlace operation) {
+    Log& log = logs_[access.key];
+    Sighting requested{std::max<std::int64_t>(client.from.value_or(0), 0) - 1, operation};
+    Sighting& position = client.from ? requested : client.polled[access.key];
+    for (const auto& [offset, value] : access.records) {
+      const Sighting now{*offset, operation}, before = std::exchange(position, now);
+      if (Record& record = place(log, access.key, *value, now); !has_happened(record.poll)) {
+        record.poll = operation;
+        ++polled_;
+      }
+      if (now.offset > log.highest.offset) log.highest = now;
+      if (has_happened(before.by) && now.offset - 1 != before.offset)
+        log.jumps.try_emplace({before.offset, now.offset, before.by != operation}, Jump{before.by, operation});
+    }
+  }
+
+  Entry& entry_of(Log& log, const Value& value) {
+    const auto [entry, is_new] = log.records.try_emplace(value);
+    records_ += is_new ? 1 : 0;
+    return *entry;
+  }
+
+  Record& place(Log& log, const std::string& key, const Value& value, const Sighting& now) {
+    Entry& entry = entry_of(log, value);
+    Sighting& first = entry.second.placed;
+    if (first.offset == now.offset) return entry.second;
+    if (first.offset >= 0) {
+      report(LogAnomaly::duplicate,
+             {key,
+              fmt::format("{} is at offsets {} and {}", in_words(value), first.offset, now.offset),
+              now.by,
+              {first.by}});
+      return entry.second;
+    }
+    first = now;
+    if (const Entry* other = log.by_offset.try_emplace(now.offset, &entry).first->second; other != &entry) {
+      report(LogAnomaly::inconsistent,
+             {key,
+              fmt::format("offset {} holds both {} and {}", now.offset, in_words(other->first), in_words(value)),
+              now.by,
+              {other->second.placed.by}});
+    }
+    return entry.second;
+  }
+
+  void report(LogAnomaly kind, LogViolation violation) {
+    certain_.add(kind, std::move(violation));
+    if (!first_violation_) first_violation_ = certain_.by_kind.at(kind).first.sentence;
+  }
+
+  // Also counts the acknowledged records of which nothing is known.
+  std::pair<LogViolations, std::size_t> conclude() const {
+    LogViolations found = certain_;
+    std::size_t unpolled = 0;
+    for (const auto& [key, log] : logs_) {
+      for (const Entry& entry : log.records) unpolled += check_record(key, log, entry, found) ? 0U : 1U;
+      check_jumps(key, log, found);
+    }
+    return {found, unpolled};
+  }
+
+  // False: it cannot be decided.
+  bool check_record(const std::string& key, const Log& log, const Entry& entry, LogViolations& found) const {
+    const auto& [value, record] = entry;
+    if (has_happened(record.poll)) {
+      if (!has_happened(record.send))
+        found.add(LogAnomaly::unexpected, {key, in_words(value) + " was polled, but never sent", record.poll});
+      if (record.outcome == EventType::fail)
+        found.add(LogAnomaly::aborted,
+                  {key, in_words(value) + " was polled, although its send failed", record.poll, {record.send}});
+      return true;
+    }
+    if (record.outcome != EventType::ok) return true;
+    if (const std::int64_t offset = record.placed.offset; offset >= 0 && offset <= log.highest.offset) {
+      found.add(
+          LogAnomaly::lost,
+          {key,
+           fmt::format("{} was acknowledged at offset {}, but no poll returned it, although one reached offset {}",
+                       in_words(value), offset, log.highest.offset),
+           log.highest.by,
+           {record.send}});
+      return true;
+    }
+    if (unseen_ == UnseenRecords::ignored) return true;
+    const OperationPlace last = has_happened(log.last_full_poll) ? log.last_full_poll : last_empty_poll_;
+    if (!has_happened(last) || last.call < last_send_) return false;
+    found.add(LogAnomaly::unseen,
+              {key, in_words(value) + " was acknowledged, but the final polls did not return it", last, {record.send}});
+    return true;
+  }
+
+  void check_jumps(const std::string& key, const Log& log, LogViolations& found) const {
+    if (log.jumps.empty()) return;
+    std::vector<std::int64_t> offsets;
+    for (const auto& [offset, entry] : log.by_offset) offsets.push_back(offset);
+    std::ranges::sort(offsets);
+    for (const auto& [ends, jump] : log.jumps) {
+      const auto [from, to, spans_polls] = ends;
+      if (spans_polls && rebalances_) continue;
+      std::vector<OperationPlace> others(spans_polls ? 1 : 0, jump.before);
+      if (to <= from) {
+        found.add(LogAnomaly::poll_order,
+                  {key, fmt::format("a consumer that had passed offset {} received offset {}", from, to), jump.after,
+                   others});
+      } else if (const auto next = std::ranges::upper_bound(offsets, from); next != offsets.end() && *next < to) {
+        const auto& [value, record] = *log.by_offset.at(*next);
+        others.push_back(record.placed.by);
+        found.add(
+            LogAnomaly::skip,
+            {key, fmt::format("a consumer received offset {} without {} at offset {}", to, in_words(value), *next),
+             jump.after, others});
+      }
+    }
+  }
+
+  const UnseenRecords unseen_;
+  std::unordered_map<std::string, Log> logs_;
+  std::unordered_map<Process, Client> clients_;
+  std::size_t records_ = 0, polled_ = 0;
+  std::uint64_t last_send_ = 0;
+  OperationPlace last_empty_poll_;
+  bool rebalances_ = false;
+  std::optional<std::uint64_t> transaction_;
+  LogViolations certain_;  // whatever follows
+  std::optional<std::string> first_violation_;
+};
+
+}  // namespace
+
+std::unique_ptr<ObjectCheck> log_check(UnseenRecords unseen) {
+  return std::make_unique<LogCheck>(unseen);
+}
+
+}  // namespace ordeal::checker
