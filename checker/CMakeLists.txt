@@ -130,6 +130,9 @@ checker_part(checker_properties
   causal_reverse/causal_reverse_check.cc
   monotonic/monotonic_check.cc
   unique/unique_check.cc
+  groups/group_availability.cc
+  groups/group_status.cc
+  groups/topology.cc
   log/log_check.cc
   log/log_operation.cc
   queue/queue_order.cc
@@ -262,6 +265,8 @@ ordeal_test(checker_streaming_test OPTIMIZE
 
 ordeal_test(checker_properties_test
   SOURCES set/set_check_test.cc counter/counter_check_test.cc counter/counter_judge_test.cc lock/lock_check_test.cc
+    groups/groups_test.cc
+    log/log_check_test.cc
     queue/queue_check_test.cc
     causal_reverse/causal_reverse_check_test.cc
     monotonic/monotonic_check_test.cc

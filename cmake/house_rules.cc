@@ -62,11 +62,34 @@ const std::vector<Folder> folders = {
 
 // Layers: a directory may include only those before it, so that there are no cycles. "." stands for the files that are
 // in no subdirectory.
-const std::vector<std::string> checker_layers = {
-    ".",       "models",         "streaming", "linearizability", "transactions", "sessions",   "set",     "counter",
-    "bank",    "causal_reverse", "monotonic", "unique",          "queue",        "log",        "lock",    "watch",
-    "etcd",    "raft",           "status",    "availability",    "coverage",     "statistics", "formats", "pipeline",
-    "testing", "fuzz",           "bench"};
+const std::vector<std::string> checker_layers = {".",
+                                                 "models",
+                                                 "streaming",
+                                                 "linearizability",
+                                                 "transactions",
+                                                 "sessions",
+                                                 "set",
+                                                 "counter",
+                                                 "bank",
+                                                 "causal_reverse",
+                                                 "monotonic",
+                                                 "unique",
+                                                 "queue",
+                                                 "log",
+                                                 "lock",
+                                                 "watch",
+                                                 "etcd",
+                                                 "raft",
+                                                 "status",
+                                                 "availability",
+                                                 "groups",
+                                                 "coverage",
+                                                 "statistics",
+                                                 "formats",
+                                                 "pipeline",
+                                                 "testing",
+                                                 "fuzz",
+                                                 "bench"};
 const std::vector<std::string> linearizability_layers = {"problem",  "appends", "revisions", "zones",
                                                          "frontier", "search",  "witness",   "."};
 
@@ -169,8 +192,9 @@ void check_library_include(const std::string& where, const Folder& from, const s
   if (is_in_pure_layer(path) && (include == "filesystem" || include.starts_with("yaml-cpp/"))) return;
   const bool json_in_formats = starts_with_path(path, "checker/formats") && include.rfind("boost/json", 0) == 0;
   const bool container = include.rfind("boost/container", 0) == 0 || include.rfind("boost/unordered", 0) == 0;
-  const bool foreign =
-      include.find('/') != std::string::npos && include.rfind("fmt/", 0) != 0 && !container && !json_in_formats;
+  const bool checksum = include == "boost/crc.hpp";
+  const bool foreign = include.find('/') != std::string::npos && include.rfind("fmt/", 0) != 0 && !container &&
+                       !checksum && !json_in_formats;
   if (foreign || acting_headers.contains(include)) {
     report(where, "pure code must not include <" + include + ">", "let the caller act and pass values in");
   }

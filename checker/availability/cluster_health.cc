@@ -122,6 +122,42 @@ std::optional<Epoch> ClusterHealth::heard_by_majority_since(const std::string& n
   return all == not_now ? std::nullopt : std::optional(all);
 }
 
+std::optional<LastingMajority> ClusterHealth::majority_of(const std::vector<std::string>& voters) {
+  std::vector<std::size_t> numbers;
+  for (const std::string& node : voters) numbers.push_back(number_of(node));
+  std::optional<LastingMajority> found = in_the_dark() ? std::nullopt : lasting_majority(whole_, numbers);
+  if (found) found->since = std::max(found->since, floor_);
+  return found;
+}
+
+std::vector<LastingMajority> ClusterHealth::islands(const std::vector<std::string>& nodes) {
+  if (in_the_dark()) return {};
+  const auto since = [](const auto& whole, const auto& key) { return whole.contains(key) ? whole.at(key) : Epoch(0); };
+  std::vector<std::size_t> healthy;
+  for (const std::string& node : nodes) {
+    if (since(whole_.nodes, number_of(node)) != not_now) healthy.push_back(number_of(node));
+  }
+  // The nodes of an island are exactly those that reach this island and nothing else.
+  std::map<std::vector<std::size_t>, LastingMajority> by_reach;
+  for (const std::size_t node : healthy) {
+    LastingMajority reach{std::max(floor_, since(whole_.nodes, node)), {}};
+    for (const std::size_t other : healthy) {
+      const Epoch link = since(whole_.links, std::pair(std::min(node, other), std::max(node, other)));
+      if (link == not_now) continue;
+      reach.nodes.push_back(other);
+      reach.since = std::max(reach.since, link);
+    }
+    LastingMajority& alike = by_reach[reach.nodes];
+    alike.nodes.push_back(node);
+    alike.since = std::max(alike.since, reach.since);
+  }
+  std::vector<LastingMajority> found;
+  for (const auto& [reached, alike] : by_reach) {
+    if (reached == alike.nodes) found.push_back(alike);
+  }
+  return found;
+}
+
 std::vector<std::string> ClusterHealth::names_of(const LastingMajority& majority) const {
   std::vector<std::string> names;
   for (const std::size_t node : majority.nodes) names.push_back(names_[node]);

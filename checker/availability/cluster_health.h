@@ -44,6 +44,11 @@ class ClusterHealth {
   // Since when has the node run and been connected, in both directions, with enough running nodes for a majority?
   // nullopt: it is not now, or nobody knows.
   std::optional<Epoch> heard_by_majority_since(const std::string& node) const;
+  std::optional<LastingMajority> majority_of(const std::vector<std::string>& voters);  // of another group
+
+  // The sets of healthy nodes that are fully connected within, and have no link to any other healthy one of `nodes`.
+  std::vector<LastingMajority> islands(const std::vector<std::string>& nodes);
+
   const std::vector<HealthProblem>& problems() const { return problems_; }
 
  private:

@@ -26,4 +26,6 @@ if(ORDEAL_TESTS)
   add_test(NAME TransactionsBench.FindsAReadOfThePastAmongSnapshots COMMAND ${long} --snapshots --registers --stale)
 endif()
 
+ordeal_program(ordeal-groups-bench SOURCES groups_main.cc LINK checker)
+
 tests_start_no_thread()

@@ -92,13 +92,13 @@ class LogCheck final : public ObjectCheck {
   }
 
   Finding finding(const History& history) const override {
-    if (transaction_) {
+    const auto [found, unpolled] = conclude();
+    if (transaction_ || (atomic_sends_ && found.by_kind.empty())) {
       return {"log", Verdict::unknown,
               fmt::format("the history has Kafka transactions (event {}), which ordeal does not check; record it "
                           "without transactions",
-                          *transaction_)};
+                          transaction_ ? *transaction_ : *atomic_sends_)};
     }
-    const auto [found, unpolled] = conclude();
     Finding finding{"log", polled_ > 0 ? Verdict::valid : Verdict::not_exercised,
                     fmt::format("{} of {} records were polled, each at one offset and in order", polled_, records_)};
     for (const auto& [kind, entry] : found.by_kind) {
@@ -174,6 +174,7 @@ class LogCheck final : public ObjectCheck {
       record.outcome = EventType::info;
       client.sending.push_back(&record);
     }
+    if (client.sending.size() > 1 && !atomic_sends_) atomic_sends_ = event.index;
   }
 
   void complete(const Event& event) {
@@ -344,7 +345,8 @@ class LogCheck final : public ObjectCheck {
   OperationPlace last_empty_poll_;
   bool rebalances_ = false;
   std::optional<std::uint64_t> transaction_;
-  LogViolations certain_;  // whatever follows
+  std::optional<std::uint64_t> atomic_sends_;  // several in one operation; all but their atomicity can be checked
+  LogViolations certain_;                      // whatever follows
   std::optional<std::string> first_violation_;
 };
 

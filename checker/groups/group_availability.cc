@@ -1,0 +1,91 @@
+#include "checker/groups/group_availability.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checker/availability/served.h"
+
+namespace ordeal::checker {
+
+void GroupAvailability::observe(const Event& event) {
+  if (event.process == nemesis_process) {
+    const bool health_changed = health_.observe(event);
+    if (health_changed) keys_.end_streaks();
+    if (health_changed || topology_.observe(event)) ++revision_;
+    return;
+  }
+  if (!is_under_load_ || event.type == EventType::invoke) return;
+  const bool is_write = !only_observes(event.f);
+  if (health_.problems().empty()) keys_.observe(event, is_write, was_served(event));
+  if (!is_write || was_declined(event)) return;
+  const Group* group = event.key ? topology_.holder_of(*event.key) : nullptr;
+  if (!was_served(event)) return count_failure(group, event);
+  ++served_;
+  if (const auto streak = streaks_.find(group != nullptr ? group->name : ""); streak != streaks_.end())
+    streak->second.outage.failures = 0;
+}
+
+void GroupAvailability::count_failure(const Group* group, const Event& completion) {
+  constexpr std::uint64_t min_failures = 10;
+  const std::string name = group != nullptr ? group->name : "";
+  Streak& streak = streaks_[name];
+  KeyOutage& outage = streak.outage;
+  if (std::exchange(streak.revision, revision_) != revision_) {
+    const LastingMajority now = healthy_nodes(topology_.quorums_of(group)).value_or(LastingMajority());
+    std::vector<std::string> healthy = health_.names_of(now);
+    std::ranges::sort(healthy);
+    if (healthy != streak.healthy || now.since != streak.since) streak = {{}, healthy, now.since, revision_};
+  }
+  ++failed_;
+  if (std::ranges::count(streak.healthy, completion.node) == 0) return void(++excused_);
+  if (outage.failures == 0 || completion.time - outage.to > within_)
+    outage = {.key = name, .of_writes = true, .from = completion.time};
+  outage.to = completion.time;
+  outage.error = completion.error;
+  if (++outage.failures >= min_failures && outage.length() > longest_.outage.length()) longest_ = streak;
+}
+
+// Raft's guarantee covers a single majority. Groups that depend on each other need their leaders to be connected as
+// well, wherever those are, so nothing is demanded of them during a partial partition.
+std::optional<LastingMajority> GroupAvailability::healthy_nodes(const std::vector<Quorum>& quorums) {
+  if (const Quorum& own = quorums.front(); quorums.size() == 1 && own.size == majority_size(own.nodes.size()))
+    return health_.majority_of(own.nodes);
+  std::set<std::string> involved;
+  for (const Quorum& quorum : quorums) involved.insert(quorum.nodes.begin(), quorum.nodes.end());
+  for (const LastingMajority& island : health_.islands({involved.begin(), involved.end()})) {
+    const std::vector<std::string> names = health_.names_of(island);
+    const auto is_inside = [&](const std::string& node) { return std::ranges::count(names, node) > 0; };
+    const auto is_met = [&](const Quorum& quorum) {
+      return std::cmp_greater_equal(std::ranges::count_if(quorum.nodes, is_inside), quorum.size);
+    };
+    if (std::ranges::all_of(quorums, is_met)) return island;
+  }
+  return std::nullopt;
+}
+
+Finding GroupAvailability::finding() const {
+  const auto in_seconds = [](std::chrono::nanoseconds time) { return std::chrono::duration<double>(time).count(); };
+  const auto unavailable = [&](const KeyOutage& outage, const std::string& what, const std::string& although) {
+    return Finding{
+        "availability", Verdict::unavailable,
+        fmt::format("no {}{} succeeded for {:.1f} s, from {:.3f} s to {:.3f} s, although {} (last error: {}; the limit "
+                    "is {:.1f} s)",
+                    outage.of_writes ? "write" : "read", what, in_seconds(outage.length()), in_seconds(outage.from),
+                    in_seconds(outage.to), although, outage.error, in_seconds(within_))};
+  };
+  if (const KeyOutage& outage = longest_.outage; outage.length() > within_) {
+    return unavailable(
+        outage, outage.key.empty() ? "" : " to group " + outage.key,
+        fmt::format("every quorum that it needs was up and connected among {}", fmt::join(longest_.healthy, ", ")));
+  }
+  if (const auto& outage = keys_.longest(); outage && outage->length() > within_)
+    return unavailable(*outage, " of key " + outage->key, "no fault was active and other keys were served");
+  if (served_ + failed_ == 0) return skipped_finding("availability", "no client attempted a write under load");
+  return {"availability", served_ > 0 ? Verdict::valid : Verdict::not_exercised,
+          fmt::format("the longest outage of a group with healthy quorums was {:.1f} s; {} of {} failed writes had no "
+                      "such quorums or went to another node",
+                      in_seconds(longest_.outage.length()), excused_, failed_)};
+}
+
+}  // namespace ordeal::checker

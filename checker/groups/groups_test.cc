@@ -1,0 +1,94 @@
+#include <gmock/gmock.h>
+
+#include "checker/groups/group_availability.h"
+#include "checker/groups/group_status.h"
+#include "checker/testing/cluster_events.h"
+
+namespace ordeal::checker {
+namespace {
+
+// The keys from "x" on have no known group.
+std::vector<Group> example_groups() {
+  return {
+      {.name = "meta", .members = {"n6", "n7", "n8"}, .quorum = 2, .is_role = true},
+      {.name = "store",
+       .members = {"n1", "n2", "n3", "n4", "n5"},
+       .quorum = 5,
+       .is_role = true,
+       .serves_clients = true},
+      {.name = "A", .members = {"n1", "n2", "n3"}, .quorum = 2, .keys = {.from = "a", .to = "b"}},
+      {.name = "B", .members = {"n3", "n4", "n5"}, .quorum = 2, .needs = {"meta"}, .keys = {.from = "b", .to = "x"}}};
+}
+
+TEST(GroupAvailability, DemandsServiceForAKeyOnlyWhileEverythingThatItsGroupNeedsIsHealthy) {
+  const auto down = [](const List& nodes) { return Map{{"nodes", nodes}}; };
+  const Map one_link{{"links", Map{{"n3", List{"n6"}}}}};
+  const std::vector<std::tuple<Map, std::string, std::string>> cases{{down({"n4", "n5"}), "b", ""},
+                                                                     {down({"n4", "n5"}), "a", "to group A"},
+                                                                     {down({"n6", "n7"}), "b", ""},
+                                                                     {down({"n6", "n7"}), "a", "to group A"},
+                                                                     {down({"n4", "n6"}), "b", "to group B"},
+                                                                     {down({"n3"}), "a", ""},
+                                                                     {one_link, "b", ""},
+                                                                     {one_link, "a", "to group A"},
+                                                                     {down({"n8"}), "z", ""},
+                                                                     {down({}), "z", "no write succeeded"}};
+  for (const auto& [fault, key, outage] : cases) {
+    GroupAvailability check(std::chrono::seconds(10));
+    for (const Group& group : example_groups()) check.observe(group_event(group));
+    check.begin({});
+    check.observe(injected(1, "kill", 1, fault));
+    for (int second = 2; second < 30; ++second) {
+      check.observe(at(second, {.type = EventType::info, .f = "write", .key = key, .node = "n3", .error = "timeout"}));
+      check.observe(at(second, {.type = EventType::ok, .f = "write", .key = key == "a" ? "b" : "a", .node = "n1"}));
+    }
+    EXPECT_EQ(check.finding().verdict, outage.empty() ? Verdict::valid : Verdict::unavailable)
+        << to_string(Value(fault)) << key;
+    EXPECT_THAT(check.finding().summary, testing::HasSubstr(outage));
+  }
+}
+
+TEST(Topology, KnowsNoHolderWhileTwoGroupsClaimAKey) {
+  Topology topology;
+  Group parent = example_groups().back();
+  topology.update(parent);
+  EXPECT_EQ(topology.holder_of("p"), topology.find("B"));
+  topology.update({.name = "C", .members = {"n1"}, .keys = {.from = "m", .to = "x"}});
+  EXPECT_EQ(topology.holder_of("p"), nullptr);
+  parent.keys.to = "m";
+  topology.update(parent);
+  EXPECT_EQ(topology.holder_of("p"), topology.find("C"));
+  topology.update({.name = "C"});
+  EXPECT_EQ(topology.holder_of("p"), nullptr);
+}
+
+TEST(Topology, PlacesAKeyInAnyGroupAndReadsItsOwnEvents) {
+  std::vector<Group> groups = example_groups();
+  groups.push_back(
+      {.name = "D", .members = {"n1"}, .keys = {.slot = 7, .slots = 1000}, .leader = "n1", .is_under_test = true});
+  for (const Group& group : groups) {
+    EXPECT_EQ(group_in(group_event(group).value), group);
+    EXPECT_EQ(group.keys.contains(group.keys.place("zebra")), !group.is_role) << group.name;
+  }
+  const GroupKeys first{.from = "", .to = "3"}, by_zlib{.slot = 0xCBF43926 % 1000, .slots = 1000};
+  EXPECT_TRUE(first.contains(first.place("zebra")));
+  EXPECT_TRUE(by_zlib.contains("123456789"));
+}
+
+TEST(GroupStatusCheck, AllowsOneLeaderPerTermInEachGroup) {
+  GroupStatusCheck check;
+  for (const Group& group : example_groups()) check.observe(group_event(group));
+  const auto claim = [&](const char* group, const char* node) {
+    check.observe(of_nemesis(1, group_status_observation,
+                             {{"group", group}, {"node", node}, {"life", 0}, {"role", "leader"}, {"term", 2}}));
+  };
+  claim("A", "n1");
+  claim("B", "n4");
+  EXPECT_EQ(check.finding({}).verdict, Verdict::valid);
+  claim("B", "n5");
+  EXPECT_EQ(check.finding({}).verdict, Verdict::invalid);
+  EXPECT_THAT(check.finding({}).summary, testing::StartsWith("in group B, "));
+}
+
+}  // namespace
+}  // namespace ordeal::checker
