@@ -5,7 +5,7 @@ ordeal_program(ordeal
     check_flags.cc check_history.cc client_names.cc compare_command.cc complete_command.cc convert_command.cc
     doctor_command.cc explain_command.cc fault_list.cc given_path.cc help_command.cc init_command.cc list_command.cc
     main.cc mutants_command.cc one_of.cc plan_command.cc replay_command.cc report_command.cc run_flags.cc
-    schema_command.cc serve_command.cc shrink_command.cc supported_scenarios.cc targets_command.cc test_command.cc
+    schema_command.cc serve_command.cc shrink_command.cc supported_scenarios.cc supervise_command.cc targets_command.cc test_command.cc
     unknown_word.cc
   LINK harness_campaign CLI11::CLI11)
 
@@ -27,6 +27,7 @@ ordeal_test(ordeal_test
     tests/adapter_targets_test.cc tests/availability_test.cc tests/campaign_command_test.cc tests/deterministic_test.cc
     tests/etcd_test.cc tests/evidence_test.cc tests/global_flags_test.cc tests/interruption_test.cc
     tests/leader_only_test.cc tests/maelstrom_test.cc tests/ordeal_test.cc tests/released_test.cc
+    tests/topology_test.cc
     tests/scenario_command_test.cc tests/slurm_test.cc tests/targets_command_test.cc tests/upstream_test.cc
   DEFINE TEST_ADAPTER="${PROJECT_SOURCE_DIR}/harness/cluster/testdata/adapter.py"
     RELEASED="${CMAKE_CURRENT_SOURCE_DIR}/testdata/released"

@@ -54,6 +54,7 @@ constexpr Subcommand subcommands[] = {
     {"complete", "", declare_complete},
     {"execute", "", declare_execute},
     {"agent", "", declare_agent},
+    {"supervise", "", declare_supervise},
 };
 
 // The choices of a flag as "a, b, c", if there are too many to show beside its name; otherwise empty.

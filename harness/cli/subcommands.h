@@ -44,5 +44,6 @@ Action declare_help(CLI::App& app);
 Action declare_complete(CLI::App& app);
 Action declare_execute(CLI::App& app);
 Action declare_agent(CLI::App& app);
+Action declare_supervise(CLI::App& app);
 
 }  // namespace ordeal::harness

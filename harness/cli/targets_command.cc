@@ -50,6 +50,7 @@ int check_target(const TargetsFlags& flags) {
   if (const std::string why = why_unsupported_size(request.nodes, 0, request.target); !why.empty()) {
     throw ConfigError("--nodes: " + why);
   }
+  request.nodes = cluster_size(request.target, request.nodes);
   request.file = std::filesystem::absolute(find_target(flags.target, config_directory()));
   request.faults = !flags.without_faults;
   fmt::print("{} ({})\n{}", request.target.name, find_target(flags.target, config_directory()).string(),

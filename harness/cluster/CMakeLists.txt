@@ -6,6 +6,7 @@ harness_library(cluster
     hosts/host_injector.cc hosts/host_packet_watch.cc hosts/host_traffic.cc hosts/hosted_nodes.cc hosts/hosts.cc
     hosts/node_setup.cc
     leader/leader_inference.cc leader/leader_tracker.cc leader/packet_classifier.cc leader/peer_capture.cc
+    groups/group_list.cc groups/group_watch.cc groups/supervisor.cc
     nodes/bring_up.cc nodes/cluster_access.cc nodes/launch.cc nodes/node_changes.cc nodes/node_clocks.cc
     nodes/node_description.cc nodes/node_ends.cc nodes/node_log.cc nodes/node_probes.cc nodes/node_processes.cc
     nodes/node_starts.cc nodes/output_pipes.cc nodes/process_table.cc nodes/setup_steps.cc nodes/start_log.cc
@@ -38,7 +39,7 @@ ordeal_test(harness_cluster_test
     nodes/node_programs_test.cc nodes/process_table_test.cc
     probes/cluster_observer_test.cc probes/leader_claims_test.cc probes/node_probe_test.cc
     probes/packet_recorder_test.cc probes/reported_status_test.cc probes/resource_usage_test.cc
-    probes/run_sampler_test.cc probes/target_control_test.cc
+    groups/group_list_test.cc probes/run_sampler_test.cc probes/target_control_test.cc
     sandbox/names_test.cc sandbox/network_test.cc sandbox/packet_watch_test.cc sandbox/packets_test.cc
     sandbox/partition_test.cc sandbox/probe_test.cc sandbox/refusal_test.cc sandbox/sandbox_test.cc
     sandbox/shared_loopback_test.cc sandbox/simulator_test.cc

@@ -12,6 +12,7 @@
 #include "harness/cluster/sandbox/sandbox.h"
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/spec/script/scenario.h"
 #include "nemesis/inject/clock/clock_patch.h"
 #include "nemesis/inject/disk/disk_filter.h"
 #include "nemesis/plan/schedule.h"
@@ -55,12 +56,17 @@ std::set<std::string> nodes_named_by(const nemesis::ScheduledFault& fault) {
 }  // namespace
 
 NodeSetup setup_for(const script::Script& script, const Target& target, const std::filesystem::path& binary) {
-  if (!script.settings.hosts.empty() && (target.image || !target.loopback.ports.empty())) {
+  if (!script.settings.hosts.empty() && (target.image || !target.roles.empty() || !target.loopback.ports.empty())) {
     throw ConfigError(fmt::format("target {}: `{}` works only in the sandbox on this machine; remove `hosts`",
-                                  target.name, target.image ? "image" : "loopback"));
+                                  target.name,
+                                  target.image           ? "image"
+                                  : target.roles.empty() ? "loopback"
+                                                         : "roles"));
   }
   const nemesis::NemesisSpec faults = possible_faults(script);
   NodeSetup setup{.binaries = {binary}, .arguments = script.arguments, .join_arguments = script.join_arguments};
+  if (tests_listed_group(target) && !script::addresses_all_nodes(script, target))
+    setup.group_size = script.settings.nodes;
   for (const Mechanism mechanism : {Mechanism::clocks, Mechanism::disks, Mechanism::packets, Mechanism::reads}) {
     if (nemesis::needs(faults, mechanism)) setup.mechanisms.insert(mechanism);
   }

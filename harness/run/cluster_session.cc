@@ -13,6 +13,7 @@
 
 #include "harness/cluster/adapter/adapter.h"
 #include "harness/cluster/builds/version.h"
+#include "harness/cluster/groups/group_watch.h"
 #include "harness/cluster/hosts/host_injector.h"
 #include "harness/cluster/hosts/hosted_nodes.h"
 #include "harness/cluster/leader/leader_tracker.h"
@@ -20,6 +21,7 @@
 #include "harness/cluster/nodes/start_log.h"
 #include "harness/cluster/probes/packet_recorder.h"
 #include "harness/cluster/probes/run_sampler.h"
+#include "harness/record/events/fault_event.h"
 #include "harness/record/events/inferred_leader.h"
 #include "harness/record/events/reason_for_end.h"
 #include "harness/record/events/run_events.h"
@@ -55,7 +57,7 @@ std::string recovery_text(const NodeRecovery& node) {
 
 std::unique_ptr<Network> make_network(const SessionOptions& options) {
   if (options.hosts != nullptr) return nullptr;
-  const int count = options.plan.nodes + options.plan.spares;
+  const int count = cluster_size(options.target, options.plan.nodes) + options.plan.spares;
   return std::make_unique<Network>(count, loopback_ports(options.target.loopback, count));
 }
 
@@ -147,7 +149,13 @@ bool ClusterSession::start() {
                       host.address));
     }
   }
-  say(fmt::format("{} {} {} ready", plan.nodes, target_.name, plan.nodes == 1 ? "node is" : "nodes are"));
+  const int size = cluster_size(target_, plan.nodes);
+  say(fmt::format("{} {} {} ready", size, target_.name, size == 1 ? "node is" : "nodes are"));
+  if (const checker::Group group = cluster_.group_watch().under_test(); !group.name.empty()) {
+    say(fmt::format("the group under test is {} ({})", group.name, fmt::join(group.members, ", ")));
+    cluster_.group_watch().record_to([this](checker::Event event) { recorder_.record(std::move(event)); });
+    recorder_.record(voters_event({group.members.begin(), group.members.end()}));
+  }
   const bool judged = std::ranges::find(plan.checks, "status") != plan.checks.end();
   const bool awaited = nemesis::waits_for(plan.nemesis, nemesis::EventKind::behind);
   if (LeaderTracker* tracker = observer().leader_tracker())
@@ -207,8 +215,8 @@ void ClusterSession::await_majority(const workloads::Operation& probe, checker::
   next_process_ = first_process;
   AskOptions ask = ask_options();
   ask.timeout = std::min(ask.timeout, longest_read_after_violation);
-  const RecoveryReport report = harness::await_recovery(ask, probe, majority_within, recorder_,
-                                                        nemesis::VotingGroup::of_cluster(cluster_.nodes()).majority());
+  const RecoveryReport report = harness::await_recovery(
+      ask, probe, majority_within, recorder_, nemesis::VotingGroup::of_cluster(cluster_.serving_nodes()).majority());
   next_process_ = report.next_process;
   for (const NodeRecovery& node : report.nodes) {
     if (node.after) tell(node);
@@ -218,6 +226,7 @@ void ClusterSession::await_majority(const workloads::Operation& probe, checker::
 void ClusterSession::tell(const NodeRecovery& node) {
   recorder_.record(recovery_event(node));
   say(recovery_text(node));
+  if (!has_duty(target_, node.node, &Role::serves)) return;
   if (node.after || (!node.excused.empty() && !cluster_.processes(node.node).empty()))
     recovered_.push_back({.node = node.node, .address = cluster_.endpoint(node.node)});
 }
@@ -227,6 +236,7 @@ void ClusterSession::read_at_the_end(const std::vector<workloads::Operation>& re
   ask.endpoints = recovered_;
   recorder_.record(to_event(read_back(ask, reads, options, recorder_)));
   observer().stop_recording();
+  cluster_.group_watch().stop();
   machine_.stop();
   rethrow_failures();
   interrupted();
@@ -288,6 +298,7 @@ void ClusterSession::rethrow_failures() const {
   };
   rethrow(cluster_.observer().failure());
   rethrow(machine_.failure());
+  rethrow(cluster_.group_watch().failure());
   rethrow(cluster_.failure());
   if (target_.client.running) rethrow(target_.client.running->failure());
   const std::lock_guard lock(cluster_failure_mutex_);
@@ -296,7 +307,8 @@ void ClusterSession::rethrow_failures() const {
 
 std::vector<Endpoint> ClusterSession::endpoints() const {
   std::vector<Endpoint> all;
-  for (const nemesis::Node& node : cluster_.nodes()) all.push_back({.node = node, .address = cluster_.endpoint(node)});
+  for (const nemesis::Node& node : cluster_.serving_nodes())
+    all.push_back({.node = node, .address = cluster_.endpoint(node)});
   return all;
 }
 

@@ -97,8 +97,26 @@ class Measurement {
   // A split vote doubles a sample, so the shorter of two rounds counts, unless one round takes long already.
   Duration measure_failover(Duration timeout) {
     if (plan_.nodes < 3) return 0s;
+    if (!session_.target().roles.empty()) return pause_leader();
     const Duration first = pause_each_node(timeout);
     return first > 3s ? first : std::min(first, pause_each_node(timeout));
+  }
+
+  // Writes would not show this failover, because other groups keep accepting them.
+  Duration pause_leader() {
+    const auto await_leader = [this](const nemesis::Nodes& except) {
+      for (const Duration began = now(); since(began) < session_.target().elects_within; sleep()) {
+        if (const auto leader = session_.observer().find_leader(except, /*newly_elected=*/false)) return *leader;
+      }
+      throw std::runtime_error("the group under test elected no leader");
+    };
+    const std::unique_ptr<nemesis::Injector> injector = session_.make_injector();
+    const nemesis::Node leader = await_leader({});
+    injector->inject(++fault_id_, nemesis::Pause{}, {.nodes = {leader}});
+    const Duration began = now();
+    await_leader({leader});
+    injector->heal(fault_id_);
+    return since(began);
   }
 
   Duration pause_each_node(Duration timeout) {
@@ -119,7 +137,7 @@ class Measurement {
   // Only the user knows whether that is the design or a bug.
   void warn_about_empty_data() {
     std::error_code ignored;
-    if (session_.target().is_volatile || !plan_.hosts.empty()) return;
+    if (session_.target().is_volatile || !session_.cluster().stores_data("n1") || !plan_.hosts.empty()) return;
     if (!std::filesystem::is_empty(session_.cluster().data_folder("n1"), ignored)) return;
     os::log_warning(
         "n1 wrote nothing to ${{data}}; if the target keeps nothing on disk, add `storage: "

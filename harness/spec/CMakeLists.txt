@@ -17,6 +17,7 @@ harness_library(spec
     target/abilities.cc target/access_section.cc target/capture_section.cc target/client_abilities.cc
     target/image_section.cc target/limits_section.cc target/loopback_section.cc target/members_section.cc
     target/pace.cc target/probe_section.cc target/protocol.cc target/raft_events_section.cc
+    target/actions_section.cc target/roles.cc target/roles_section.cc
     target/responses_section.cc target/status_section.cc
     target/target.cc target/target_file.cc target/target_variables.cc target/templates_section.cc
   LINK harness_transport checker_formats nemesis_plan workloads yaml-cpp)
@@ -30,6 +31,6 @@ ordeal_test(harness_spec_test
     schema/units_test.cc
     script/compile_test.cc script/condition_test.cc script/parse_test.cc script/shipped_test.cc
     target/access_section_test.cc target/client_abilities_test.cc target/loopback_section_test.cc target/pace_test.cc
-    target/target_test.cc
+    target/roles_test.cc target/target_test.cc
   LINK harness_spec
   DEFINE MUTANTS="${PROJECT_SOURCE_DIR}/target-raftd/mutants")

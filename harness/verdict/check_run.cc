@@ -11,12 +11,14 @@
 #include "checker/availability/availability_check.h"
 #include "checker/availability/steady_leader_check.h"
 #include "checker/coverage/coverage.h"
+#include "checker/groups/group_availability.h"
 #include "checker/pipeline/check_kind.h"
 #include "checker/pipeline/other_keys.h"
 #include "harness/record/history/history_source.h"
 #include "harness/record/logs/crash_lines.h"
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/verdict/check_of_load.h"
+#include "harness/verdict/diagnosis/failing_group.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
 #include "harness/verdict/diagnosis/fingerprint.h"
 #include "harness/verdict/exercise_check.h"
@@ -116,6 +118,7 @@ class FinalCheck {
     Results as_recorded = results;
     as_recorded.exits = stages_.exits;  // fingerprints depend on the last lines in the history
     results.fingerprint = fingerprint_of(as_recorded, out_.history.faults(), anomalies_);
+    name_failing_groups(results, out_.history);
     results.suspects = find_suspects(results, out_.history, input_.folder, plan_.nodes);
     return std::move(out_);
   }
@@ -124,6 +127,8 @@ class FinalCheck {
   bool is_enabled(CheckKind kind) const { return std::ranges::count(plan_.checks, kind, checker::check_kind) > 0; }
 
   std::unique_ptr<checker::EventCheck> availability() const {
+    if (!input_.target.roles.empty())
+      return std::make_unique<CheckOfLoad<checker::GroupAvailability>>(plan_.availability_within);
     return std::make_unique<CheckOfLoad<checker::AvailabilityCheck>>(
         checker::AvailabilityOptions{.nodes = group_.voters(), .within = plan_.availability_within});
   }
@@ -193,7 +198,7 @@ class FinalCheck {
     if (!input_.target.raft_events) return;
     Results& results = out_.results;
     RaftFinding raft = check_raft_events(input_.folder.path(), *input_.target.raft_events, stages_.damaged,
-                                         log_timing_of(results, out_.history, input_.folder));
+                                         log_timing_of(results, out_.history, input_.folder), input_.target.roles);
     if (raft.broken_rule) anomalies_[raft.finding.check] = raft.broken_rule->rule;
     results.findings.insert(raft.broken_rule ? results.findings.begin() : results.findings.end(), raft.finding);
     results.broken_rule = std::move(raft.broken_rule);

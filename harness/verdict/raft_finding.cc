@@ -21,11 +21,29 @@ namespace {
 
 using checker::RaftViolation;
 
-// Passes the lines of one node's log to a check.
+using RaftChecks = std::map<std::string, checker::RaftCheck>;  // by group
+
+// Passes the lines of one node's log to the checks. `group` is that of the events that name none.
 class RaftLogReader {
  public:
-  RaftLogReader(const RaftEventsSpec& spec, std::string node, bool is_damaged, checker::RaftCheck& check)
-      : parser_(spec.lines), node_(std::move(node)), is_damaged_(is_damaged), check_(check) {}
+  RaftLogReader(const RaftEventsSpec& spec, std::string node, bool is_damaged, std::string group, RaftChecks& checks)
+      : parser_(spec.lines),
+        node_(std::move(node)),
+        is_damaged_(is_damaged),
+        default_group_(std::move(group)),
+        checks_(checks) {}
+
+  // A group learns of the node's restarts only when it is needed, since the node may not belong to it.
+  checker::RaftCheck& check_of(const std::string& group) {
+    checker::RaftCheck& check = checks_[group];
+    for (std::size_t& seen = marks_seen_[group]; seen < marks_.size(); ++seen) marks_[seen](check);
+    return check;
+  }
+
+  void finish() {
+    check_of(default_group_);
+    for (const auto& [group, seen] : marks_seen_) check_of(group);
+  }
 
   void read(std::string_view text) {
     ++number_;
@@ -50,24 +68,29 @@ class RaftLogReader {
   void read_mark(std::string_view mark) {
     const bool was_cut = std::exchange(doubtful_, std::nullopt).has_value();
     if (mark.starts_with(new_server_mark)) {
-      check_.begin_server(node_, std::string(mark.substr(new_server_mark.size())), is_damaged_);
+      marks_.emplace_back([this, id = std::string(mark.substr(new_server_mark.size()))](checker::RaftCheck& check) {
+        check.begin_server(node_, id, is_damaged_);
+      });
       has_server_ = true;
     }
     if (!has_server_) return;
     was_trimmed_ |= mark.starts_with("dropped ");
-    if (was_cut || mark.starts_with("dropped ")) check_.gap();
-    if (mark.starts_with(starting_mark)) check_.restart();
+    if (was_cut || mark.starts_with("dropped ")) marks_.emplace_back(&checker::RaftCheck::gap);
+    if (mark.starts_with(starting_mark)) marks_.emplace_back(&checker::RaftCheck::restart);
   }
 
   void accept(const RaftLine& line) {
-    if (line.error.empty()) return check_.observe(line.event);
+    if (line.error.empty()) return check_of(line.group.empty() ? default_group_ : line.group).observe(line.event);
     if (!malformed_) malformed_ = line;
   }
 
   RaftLineParser parser_;
   const std::string node_;
   const bool is_damaged_;
-  checker::RaftCheck& check_;
+  const std::string default_group_;
+  RaftChecks& checks_;
+  std::vector<std::function<void(checker::RaftCheck&)>> marks_;
+  std::map<std::string, std::size_t> marks_seen_;
   std::uint64_t number_ = 0;
   bool has_server_ = false, was_trimmed_ = false;
   std::optional<RaftLine> doubtful_, malformed_;
@@ -75,18 +98,20 @@ class RaftLogReader {
 
 class RaftEventLogs {
  public:
-  RaftEventLogs(const std::filesystem::path& run, const RaftEventsSpec& spec, const LogTiming& timing)
-      : run_(run), spec_(spec), timing_(timing) {
+  RaftEventLogs(const std::filesystem::path& run, const RaftEventsSpec& spec, const LogTiming& timing,
+                const std::vector<Role>& roles)
+      : run_(run), spec_(spec), timing_(timing), roles_(roles) {
     std::error_code no_nodes;
     for (const auto& node : std::filesystem::directory_iterator(run / "nodes", no_nodes))
       nodes_.insert(node.path().filename());
   }
 
   RaftFinding check(const nemesis::Nodes& damaged) && {
-    checker::RaftCheck check;
+    RaftChecks checks;
     for (const std::string& node : nodes_) {
-      RaftLogReader reader(spec_, node, damaged.contains(node), check);
+      RaftLogReader reader(spec_, node, damaged.contains(node), voting_role(node), checks);
       for_each_log_line(run_ / log_of(node), [&](std::string_view line) { reader.read(line); });
+      reader.finish();
       if (const std::optional<RaftLine>& line = reader.first_malformed()) {
         return conclude(checker::Verdict::unknown, fmt::format("{}:{}: malformed Raft event: {}", log_of(node),
                                                                line->event.line, elided(printable(line->error), 200)));
@@ -94,11 +119,17 @@ class RaftEventLogs {
       if (reader.was_trimmed())
         finding_.not_checked.push_back(log_of(node) + " exceeded its size limit, so some events were dropped");
     }
-    const checker::RaftVerdict verdict = std::move(check).finish();
-    if (!verdict.violations.empty()) return explain(verdict.violations);
-    std::vector<std::string_view> rules(verdict.checked.size());
-    std::ranges::transform(verdict.checked, rules.begin(), checker::rule_name);
-    const std::string events = counted(verdict.events, "event");
+    std::vector<std::string_view> rules;
+    std::uint64_t count = 0;
+    for (auto& [group, check] : checks) {
+      const checker::RaftVerdict verdict = std::move(check).finish();
+      if (!verdict.violations.empty()) return explain(group, verdict.violations);
+      count += verdict.events;
+      for (const auto rule : verdict.checked) {
+        if (std::ranges::count(rules, rule_name(rule)) == 0) rules.push_back(rule_name(rule));
+      }
+    }
+    const std::string events = counted(count, "event");
     if (!rules.empty())
       return conclude(checker::Verdict::valid, fmt::format("{} agree with {}", events, fmt::join(rules, ", ")));
     return conclude(
@@ -109,13 +140,18 @@ class RaftEventLogs {
  private:
   std::string log_of(const std::string& node) const { return fmt::format("nodes/{}/{}.log", node, spec_.log); }
 
+  std::string voting_role(const std::string& node) const {
+    const auto role = std::ranges::find_if(roles_, [&](const Role& one) { return one.votes && one.runs_on(node); });
+    return role == roles_.end() ? "" : role->name;
+  }
+
   RaftFinding conclude(checker::Verdict verdict, std::string summary) {
     finding_.verdict = verdict;
     finding_.summary = std::move(summary);
     return {finding_};
   }
 
-  RaftFinding explain(const std::vector<RaftViolation>& violations) {
+  RaftFinding explain(const std::string& group, const std::vector<RaftViolation>& violations) {
     const auto sentence = [](const RaftViolation& one) {
       return fmt::format("{}: {}", rule_name(one.rule), printable(one.fact));
     };
@@ -148,9 +184,12 @@ class RaftEventLogs {
       shown.push_back({.time = broken.time, .node = node, .number = line.number});
     }
     std::ranges::stable_sort(shown, {}, [](const LogLine& line) { return std::pair(line.node, line.number); });
-    add_logs(shown, broken);
+    add_logs(group, shown, broken);
     for (std::size_t i = 1; i < violations.size(); ++i) finding_.details.push_back("also " + sentence(violations[i]));
-    return {conclude(checker::Verdict::invalid, sentence(first)).finding, broken};
+    return {conclude(checker::Verdict::invalid,
+                     (group.empty() ? "" : fmt::format("in group {}, ", printable(group, 100))) + sentence(first))
+                .finding,
+            broken};
   }
 
   LogLine last_line(const std::string& node, const std::function<bool(const LogLine&)>& is_wanted) const {
@@ -161,16 +200,17 @@ class RaftEventLogs {
     return last;
   }
 
-  void add_logs(const std::vector<LogLine>& last_lines, BrokenRule& broken) const {
+  void add_logs(const std::string& group, const std::vector<LogLine>& last_lines, BrokenRule& broken) const {
     constexpr std::uint64_t before = 9, after = 6;
     std::vector<checker::TermLog> logs;
     std::uint64_t end = 0;
     for (const LogLine& last : last_lines) {
-      checker::RaftCheck check;
-      RaftLogReader reader(spec_, last.node, /*is_damaged=*/false, check);
+      RaftChecks checks;
+      RaftLogReader reader(spec_, last.node, /*is_damaged=*/false, voting_role(last.node), checks);
       for_each_log_line(run_ / log_of(last.node), [&](std::string_view line) {
         if (reader.lines() < last.number) reader.read(line);
       });
+      const checker::RaftCheck& check = reader.check_of(group);
       if (!reader.has_server() || !check.reports_log()) continue;
       logs.push_back(check.log());
       end = std::max(end, check.log().last().index);
@@ -187,6 +227,7 @@ class RaftEventLogs {
   const std::filesystem::path& run_;
   const RaftEventsSpec& spec_;
   const LogTiming& timing_;
+  const std::vector<Role>& roles_;
   std::set<std::string> nodes_;
   checker::Finding finding_{.check = check_name(checker::CheckKind::raft)};
 };
@@ -194,8 +235,8 @@ class RaftEventLogs {
 }  // namespace
 
 RaftFinding check_raft_events(const std::filesystem::path& run, const RaftEventsSpec& spec,
-                              const nemesis::Nodes& damaged, const LogTiming& timing) {
-  return RaftEventLogs(run, spec, timing).check(damaged);
+                              const nemesis::Nodes& damaged, const LogTiming& timing, const std::vector<Role>& roles) {
+  return RaftEventLogs(run, spec, timing, roles).check(damaged);
 }
 
 }  // namespace ordeal::harness

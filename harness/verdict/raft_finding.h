@@ -9,6 +9,7 @@
 #include "harness/record/logs/timed_log.h"
 #include "harness/record/results/results.h"
 #include "harness/spec/target/raft_events_spec.h"
+#include "harness/spec/target/roles.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
@@ -20,6 +21,7 @@ struct RaftFinding {
 
 // `damaged` are the nodes whose files were corrupted.
 RaftFinding check_raft_events(const std::filesystem::path& run, const RaftEventsSpec& spec,
-                              const nemesis::Nodes& damaged, const LogTiming& timing);
+                              const nemesis::Nodes& damaged, const LogTiming& timing,
+                              const std::vector<Role>& roles = {});
 
 }  // namespace ordeal::harness

@@ -226,5 +226,13 @@ TEST(RaftEvents, OfRaftdsSimulationBreakNoRuleEvenIfCrashesCutThemShort) {
   }
 }
 
+TEST(RaftFinding, EachGroupHasItsOwnLeaders) {
+  const auto leader_of = [](int group) {
+    return fmt::format(R"({{"raft":"leader","term":2,"group":{}}})", group) + "\n";
+  };
+  EXPECT_EQ(check_outputs({leader_of(1), leader_of(2)}).finding.verdict, checker::Verdict::valid);
+  EXPECT_THAT(check_outputs({leader_of(1) + leader_of(2), leader_of(2)}).finding.summary, HasSubstr("in group 2, "));
+}
+
 }  // namespace
 }  // namespace ordeal::harness

@@ -4,7 +4,8 @@
 
 #include "checker/bank/bank_check.h"
 #include "checker/pipeline/check_kind.h"
-#include "checker/status/status_check.h"
+
+#include "checker/groups/group_status.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "harness/verdict/reply_check.h"
 #include "workloads/bank.h"
@@ -45,11 +46,11 @@ std::vector<checker::CheckSpec> history_checks(const std::vector<std::string>& n
     const std::string name(check_of_step_key(prefix));
     if (!checks_operations || std::ranges::count(names, name) > 0) continue;
     checker::CheckSpec& spec = specs.emplace_back(checker::run_check(name, promised.step_registers));
-    spec.selects = [prefix](const checker::Event& event) { return event.key && event.key->starts_with(prefix); };
+    spec.selects = [prefix](const checker::Event& event) { return event.key && has_prefix(*event.key, prefix); };
     spec.is_optional = true;
   }
   if (const auto status = std::ranges::find(names, CheckKind::status, checker::check_kind); status != names.end()) {
-    specs.push_back({.name = *status, .event_check = [] { return std::make_unique<checker::StatusCheck>(); }});
+    specs.push_back({.name = *status, .event_check = [] { return std::make_unique<checker::GroupStatusCheck>(); }});
   }
   return specs;
 }

@@ -3,7 +3,7 @@
 ordeal_library(nemesis_inject
   SOURCES clock/clock_control.cc clock/clock_injector.cc clock/clock_patch.cc clock/clock_probe.cc clock/clock_routine.cc control.cc process/crash_loop_injector.cc network/impairment.cc network/ipv4_packet.cc injectors.cc network/iptables.cc network/iptables_rules.cc network/link_injector.cc network/link_rules.cc membership/membership_injector.cc network/namespace_visit.cc
           network/packet_delays.cc network/packet_injector.cc network/packet_queue.cc network/packet_watch.cc process/process_injector.cc clock/process_memory.cc process/process_state.cc network/nftables.cc process/starver.cc process/program_seen.cc process/upgrade_injector.cc process/pauses.cc process/signal_processes.cc
-          membership/leadership_transfer.cc membership/reconfiguration.cc membership/transfer_injector.cc disk/corrupt_files.cc disk/disk_filter.cc disk/disk_injector.cc disk/call_memory.cc disk/call_paths.cc disk/mapped_parts.cc disk/node_call.cc disk/node_disk.cc
+          membership/action_injector.cc membership/leadership_transfer.cc membership/reconfiguration.cc membership/transfer_injector.cc disk/corrupt_files.cc disk/disk_filter.cc disk/disk_injector.cc disk/call_memory.cc disk/call_paths.cc disk/mapped_parts.cc disk/node_call.cc disk/node_disk.cc
           disk/disk_decisions.cc disk/disk_syncs.cc network/dns_injector.cc disk/undo_log.cc disk/unsynced_writes.cc clock/vdso.cc
           clock/deadlines.cc clock/exec_tracer.cc clock/node_clock.cc disk/call_listener.cc disk/mapped_copy.cc disk/outside_watch.cc network/packet_tap.cc network/simulated_network.cc
           disk/disk_points.cc process/thread_points.cc

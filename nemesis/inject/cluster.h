@@ -16,6 +16,7 @@
 
 #include "nemesis/inject/clock/clock_report.h"
 #include "nemesis/plan/clock_skew.h"
+#include "nemesis/plan/cluster_view.h"
 #include "nemesis/plan/event.h"
 #include "nemesis/plan/fault.h"
 
@@ -34,8 +35,12 @@ class Cluster {
  public:
   virtual ~Cluster() = default;
 
-  virtual std::vector<Node> nodes() const = 0;     // n1, n2, ...
-  virtual std::optional<Node> leader() const = 0;  // as last observed; nullopt: unknown
+  virtual std::vector<Node> nodes() const = 0;                   // n1, n2, ...
+  virtual std::optional<Node> leader() const = 0;                // as last observed; nullopt: unknown
+  virtual std::vector<Node> members() const { return nodes(); }  // of the group under test, which leader() leads
+  virtual std::map<std::string, GroupView> groups() const { return {}; }  // and roles
+  virtual bool stores_data(const Node& /*node*/) const { return true; }
+
   // Asks the nodes as often as makes sense who leads, until this was called with false as many times as with true.
   virtual void observe_leader_closely(bool /*closely*/) {}
   // The files that contain the node's output, over all its lives.

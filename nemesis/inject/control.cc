@@ -8,7 +8,11 @@
 namespace ordeal::nemesis {
 
 std::size_t most_damaged(const Cluster& cluster, Control* control) {
-  const std::size_t tolerated = VotingGroup::of_cluster(cluster.nodes()).tolerated_failures();
+  std::size_t tolerated = VotingGroup::of_cluster(cluster.members()).tolerated_failures();
+  for (const auto& [name, group] : cluster.groups()) {
+    if (cluster.stores_data(group.members.front()))
+      tolerated = std::min(tolerated, VotingGroup(group.members).tolerated_failures());
+  }
   if (control == nullptr || !control->tells_members()) return tolerated;
   const std::optional<Node> leader = cluster.leader();
   if (!leader) return 0;

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include <map>
 #include "nemesis/inject/cluster.h"
 #include "nemesis/inject/membership/roster.h"
 #include "nemesis/plan/fault.h"
@@ -50,6 +51,11 @@ class Control {
   virtual Reply add(const Node& asked, const Node& node, Within within) = 0;
   virtual Reply promote(const Node& asked, const Member& member, Within within) = 0;
   virtual Reply remove(const Node& asked, const Member& member, Within within) = 0;
+
+  // The names of the target's actions, each with the role that runs it; empty: the group under test.
+  virtual std::map<std::string, std::string> actions() const { return {}; }
+  virtual Reply perform(const std::string& /*action*/, const Node& /*at*/) { return {}; }  // accepted: it had an effect
+  virtual Reply undo(const std::string& /*action*/, const Node& /*at*/) { return {.accepted = true}; }
 
   // Nodes that are no members and do not run.
   virtual Nodes spares() const = 0;

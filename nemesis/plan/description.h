@@ -125,6 +125,7 @@ enum class Ability : std::uint8_t {
   peer_port,
   names,     // the nodes address each other by names
   programs,  // a node consists of several
+  actions,
   noticed_bit_flip,
   noticed_truncation
 };

@@ -48,6 +48,7 @@ Fault with_aim(Fault fault, const Aim& aim, const std::vector<Node>& nodes) {
   auto* partition = std::get_if<Partition>(&fault);
   if (partition == nullptr) return fault;
   if (const auto graph = number_of(aim.grudge, nodes)) {
+    partition->isolate = partition->against = std::nullopt;
     partition->kind = PartitionKind::graph;
     partition->graph = graph;
   }

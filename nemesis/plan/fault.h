@@ -16,6 +16,7 @@
 
 #include "nemesis/plan/aim.h"
 #include "nemesis/plan/event.h"
+#include "nemesis/plan/faults/action.h"
 #include "nemesis/plan/faults/clock.h"
 #include "nemesis/plan/faults/corrupt_file.h"
 #include "nemesis/plan/faults/crash_loop.h"
@@ -65,7 +66,8 @@ using FaultKinds = Kinds<KillSpec,          //
                          CrashLoopSpec,     //
                          StarveSpec,        //
                          UpgradeSpec,       //
-                         DnsFailureSpec>;
+                         DnsFailureSpec,    //
+                         NamedActionSpec>;
 using Fault = FaultKinds::Fault;
 
 struct ScheduledFault {

@@ -7,7 +7,9 @@ namespace ordeal::nemesis {
 NemesisSpec feasible(const NemesisSpec& spec, const std::vector<Node>& nodes) {
   const std::optional<Node> first = nodes.empty() ? std::nullopt : std::optional(nodes.front());
   const ClusterView view{nodes, first, first};
-  const auto strikes_nobody = [&](const Selector& selector) { return resolve(selector, view, 0).empty(); };
+  const auto strikes_nobody = [&](const Selector& selector) {
+    return resolve({selector.target, selector.named}, view, 0).empty();
+  };
   const auto fits = [&](auto& what) {
     if constexpr (requires { what.fit(view); }) {
       return what.fit(view);

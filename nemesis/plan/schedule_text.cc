@@ -26,7 +26,7 @@ std::string json_of(const Nodes& nodes) {
   return "[" + list + "]";
 }
 std::string json_of(const Selector& selector) {
-  return selector.target == NodeChoice::named ? json_of(selector.named) : in_quotes(name_of(selector.target));
+  return selector.target == NodeChoice::named ? json_of(selector.named) : in_quotes(to_string(selector));
 }
 std::string json_of(HasWords auto value) {
   return in_quotes(name_of(value));

@@ -20,7 +20,8 @@ const Words<NodeChoice>& words(NodeChoice) {
 }
 
 std::string to_string(const Selector& selector) {
-  if (selector.target != NodeChoice::named) return std::string(name_of(selector.target));
+  if (selector.target != NodeChoice::named)
+    return fmt::format("{}{}{}", name_of(selector.target), selector.group.empty() ? "" : "@", selector.group);
   return fmt::format("[{}]", fmt::join(selector.named, ", "));
 }
 

@@ -21,7 +21,8 @@ const Words<NodeChoice>& words(NodeChoice);  // without `named`, for which a pla
 
 struct Selector {
   NodeChoice target = NodeChoice::one;
-  Nodes named = {};  // only for NodeChoice::named
+  Nodes named = {};        // only for NodeChoice::named
+  std::string group = {};  // the role or group from which to choose, as in leader@controller
   bool operator==(const Selector&) const = default;
 };
 

@@ -167,6 +167,13 @@ Grudge around_leader(PartitionKind kind, const ClusterView& view, std::vector<No
   return bridge(view, nodes);
 }
 
+Grudge between_selected(const Partition& partition, const ClusterView& view, std::uint64_t draw) {
+  const Nodes side = resolve(*partition.isolate, view, draw);
+  Nodes both = resolve(partition.against.value_or(Selector{NodeChoice::all}), view, ~draw);
+  both.insert(side.begin(), side.end());
+  return split(side, {{both.begin(), both.end()}});
+}
+
 Grudge numbered_graph(std::uint64_t graph, const ClusterView& view) {
   Grudge grudge;
   for (const Node& from : view.nodes) {
@@ -236,6 +243,14 @@ bool takes_the_leader(const Fault& fault) {
 }
 
 Nodes resolve(const Selector& selector, const ClusterView& view, std::uint64_t draw) {
+  if (!selector.group.empty()) {
+    const auto group = view.groups.find(selector.group);
+    if (group == view.groups.end()) return {};
+    return resolve({selector.target, selector.named}, {group->second.members, group->second.leader, view.event}, draw);
+  }
+  const bool is_about_voters = selector.target == NodeChoice::minority || selector.target == NodeChoice::majority ||
+                               selector.target == NodeChoice::followers;
+  if (is_about_voters && !view.members.empty()) return resolve(selector, view.under_test(), draw);
   Draw dice(draw);
   const std::vector<Node> nodes = shuffled_nodes(view, dice);
   const std::optional<Node> leader = known_leader(view);
@@ -311,7 +326,9 @@ Grudge grudge_of(PartitionKind kind, const ClusterView& view, std::uint64_t draw
 }
 
 Grudge grudge_of(const Partition& partition, const ClusterView& view, std::uint64_t draw) {
-  Grudge grudge = partition.graph ? numbered_graph(*partition.graph, view) : grudge_of(partition.kind, view, draw);
+  Grudge grudge = partition.isolate ? between_selected(partition, view, draw)
+                  : partition.graph ? numbered_graph(*partition.graph, view)
+                                    : grudge_of(partition.kind, view, draw);
   if (grudge.empty() || partition.scope == Scope::nodes || partition.scope == Scope::peers) return grudge;
   std::map<Node, std::size_t> cut;  // how many links of each affected node are cut
   for (const auto& [to, senders] : grudge) {

@@ -1,7 +1,8 @@
 // The nodes that vote in one consensus group, and its quorum arithmetic. Pure; any thread.
 //
-// ordeal assumes that a cluster is one group, in which every node votes until the membership changes. Code that relies
-// on this assumption calls of_cluster(). The checker cannot include this header; it gets voters() as a parameter.
+// Without roles, a cluster is one group, in which every node votes until the membership changes. With roles,
+// of_cluster() takes the members of the group under test. The checker cannot include this header; it gets voters() as a
+// parameter.
 
 #pragma once
 

@@ -47,11 +47,13 @@ void leave_out_cas(Plan& plan, const Target& target, std::vector<std::string>& n
 // The overrides, and those that bring the cluster to a size that the target supports. What the user has set stays.
 std::vector<std::string> with_supported_size(std::vector<std::string> overrides, const Plan& plan,
                                              const Target& target) {
-  const auto supported = [&](int nodes) { return std::clamp(nodes, target.nodes.least, target.nodes.most); };
+  const auto supported = [&](int nodes) {
+    return cluster_size(target, std::clamp(nodes, target.nodes.least, target.nodes.most));
+  };
   const nemesis::Range<int> wanted{plan.nodes, plan.most_nodes.value_or(plan.nodes)};
   const nemesis::Range<int> nodes{supported(wanted.least), supported(wanted.most)};
   if (nodes != wanted && !sets(overrides, "nodes=")) overrides.push_back("nodes=" + plan_text(nodes));
-  const int room = target.nodes.most - nodes.most;
+  const int room = cluster_size(target, target.nodes.most) - nodes.most;
   if (plan.spares > room && !sets(overrides, "spares=")) overrides.push_back(fmt::format("spares={}", room));
   return overrides;
 }
@@ -69,7 +71,12 @@ void leave_out_excluded_faults(Plan& plan, const Target& target, std::vector<std
 }  // namespace
 
 void require_support(const Plan& plan, const Target& target, const std::string& file) {
-  if (const std::string why = why_unsupported_size(plan.nodes, plan.spares, target); !why.empty())
+  if (const int size = cluster_size(target, plan.nodes); size != plan.nodes)
+    throw ConfigError(
+        fmt::format("{}: nodes: the roles of target {} have {} nodes, not {}; change their `count` instead",
+                    quotable_path(file), target.name, size, plan.nodes));
+  if (const std::string why = why_unsupported_size(plan.nodes, plan.spares, target);
+      !why.empty() && target.roles.empty())
     throw ConfigError(fmt::format("{}: nodes: {}", quotable_path(file), why));
   if (plan.pin == pin_to_leader && !target.leader)
     throw ConfigError(fmt::format("{}: `pin: leader` needs `leader` in the target file", quotable_path(file)));

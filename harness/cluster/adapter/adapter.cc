@@ -22,9 +22,10 @@
 #include <mutex>
 #include <thread>
 #include <unordered_map>
-#include <unordered_set>
+
 #include <utility>
 
+#include <boost/asio/use_future.hpp>
 #include "checker/phrases.h"
 #include "harness/cluster/adapter/adapter_program.h"
 #include "harness/record/redaction/printable.h"
@@ -91,7 +92,7 @@ struct Adapter::State {
   std::uint64_t answers_in_this_life = 0;
   std::int64_t next_id = 1;
   std::unordered_map<std::int64_t, Call*> open;
-  std::unordered_set<std::int64_t> overdue;  // calls that were written and given up, but not answered yet
+  std::unordered_map<std::int64_t, bool> overdue;  // calls that were written and given up; true: those of clients
   std::deque<std::int64_t> unwritten;
   std::promise<AdapterAbilities> introduced;  // set in the first life
 
@@ -219,9 +220,9 @@ void Adapter::State::take(const std::string& line) {
   AdapterResponse& answer = std::get<AdapterResponse>(parsed);
   if (answer.id <= 0 || answer.id >= next_id) return complain(strange, "a response with an unknown id", line);
   ++answers_in_this_life;
-  if (overdue.erase(answer.id) > 0) {
+  if (const auto call = overdue.extract(answer.id)) {
     const std::lock_guard lock(mutex);
-    ++late;
+    if (call.mapped()) ++late;
     return;
   }
   const auto found = open.find(answer.id);
@@ -276,7 +277,7 @@ asio::awaitable<AdapterReply> Adapter::State::do_call(AdapterPlace place, const 
   open.erase(id);
   if (!call.reply) {
     call.reply = AdapterReply{call.written ? AdapterReply::Reach::silent : AdapterReply::Reach::unsent};
-    if (call.written) overdue.insert(id);
+    if (call.written) overdue.emplace(id, operation.f != "probe");
   }
   call.reply->request = std::move(call.line);
   co_return std::move(*call.reply);
@@ -332,6 +333,13 @@ asio::awaitable<AdapterReply> Adapter::call(AdapterPlace place, const workloads:
   const auto deadline = Clock::now() + std::chrono::duration_cast<Clock::duration>(timeout);
   co_return co_await asio::co_spawn(state_->io, state_->do_call(std::move(place), operation, deadline),
                                     asio::use_awaitable);
+}
+
+std::future<AdapterReply> Adapter::submit(AdapterPlace place, workloads::Operation operation,
+                                          std::chrono::nanoseconds timeout) {
+  auto call = [state = state_.get(), at = std::move(place), kept = std::move(operation),
+               deadline = Clock::now() + timeout] { return state->do_call(at, kept, deadline); };
+  return asio::co_spawn(state_->io, std::move(call), asio::use_future);
 }
 
 std::vector<std::string> Adapter::remarks() const {

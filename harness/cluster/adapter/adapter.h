@@ -19,6 +19,7 @@
 #include <string_view>
 #include <vector>
 
+#include <future>
 #include "harness/cluster/adapter/adapter_protocol.h"
 
 namespace ordeal::harness {
@@ -57,6 +58,10 @@ class Adapter {
   // Ends after `timeout` at the latest. `operation` must live until then. Resumes on the caller's executor.
   boost::asio::awaitable<AdapterReply> call(AdapterPlace place, const workloads::Operation& operation,
                                             std::chrono::nanoseconds timeout);
+
+  // Like call(), but the caller need not wait for the reply, even before it destroys the adapter.
+  std::future<AdapterReply> submit(AdapterPlace place, workloads::Operation operation,
+                                   std::chrono::nanoseconds timeout);
 
   // What a person should know about its behaviour so far, in sentences; empty: nothing.
   std::vector<std::string> remarks() const;

@@ -175,6 +175,9 @@ std::string call_line(std::int64_t id, const AdapterPlace& place, const workload
     call["read"] = place.read_mode;
   } else if (operation.f == "write" && operation.value.is_nil()) {
     call["f"] = "delete";
+  } else if (operation.f == "probe") {
+    json::array& arguments = call["value"].emplace_array();
+    for (const checker::Value& argument : *operation.value.get_if<List>()) arguments.emplace_back(unquoted(argument));
   } else if (operation.f == "cas") {
     const List* pair = operation.value.get_if<List>();
     assert(pair != nullptr && pair->size() == 2);

@@ -84,7 +84,8 @@ class HostInjector final : public nemesis::Injector {
  private:
   // Whether the harness injects the fault itself, with requests to the target.
   static bool is_requested(const nemesis::Fault& fault) {
-    return std::holds_alternative<nemesis::Transfer>(fault) || std::holds_alternative<nemesis::Membership>(fault);
+    return std::holds_alternative<nemesis::Transfer>(fault) || std::holds_alternative<nemesis::Membership>(fault) ||
+           std::holds_alternative<nemesis::NamedAction>(fault);
   }
 
   struct Struck {

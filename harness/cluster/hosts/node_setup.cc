@@ -12,6 +12,8 @@ Target with_setup(Target target, const Plan& plan, const NodeSetup& setup) {
   const auto append = [](auto& to, const auto& arguments) { to.insert(to.end(), arguments.begin(), arguments.end()); };
   append(target.command, setup.arguments);
   if (target.members) append(target.members->join, setup.join_arguments);
+  if (target.groups) target.groups->seed = plan.seed.value_or(0);
+  if (target.groups && setup.group_size > 0) target.groups->size = setup.group_size;
   return with_knobs(std::move(target), plan, "plan");
 }
 

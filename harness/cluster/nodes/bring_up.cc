@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <thread>
 
+#include <fstream>
+#include "harness/cluster/groups/supervisor.h"
 #include "harness/cluster/leader/leader_tracker.h"
 #include "harness/cluster/nodes/setup_steps.h"
 
@@ -34,32 +36,47 @@ void do_step(NodeProcesses& cluster, const SetupStep& step, const nemesis::Node&
 }
 
 void do_steps(NodeProcesses& cluster, std::span<const SetupStep> steps, SetupStep::When when) {
-  const std::vector<nemesis::Node> nodes = cluster.nodes();
   for (const SetupStep& step : steps) {
     if (step.when != when) continue;
+    const std::vector<nemesis::Node> nodes =
+        step.role.empty() ? cluster.nodes() : cluster.variables("n1").roles.at(step.role);
     const std::size_t count = step.at_each ? nodes.size() : 1;
     for (std::size_t i = 0; i < count; ++i) do_step(cluster, step, nodes[i]);
+  }
+}
+
+// Starts the nodes role by role. A cluster without roles counts as one role.
+void start_in_order(NodeProcesses& cluster, const Target& target) {
+  const auto hold = [&](const Role& role, const nemesis::Node& node) {
+    return hold_file(cluster.data_folder(node).parent_path(), role.name);
+  };
+  for (const Role& role : target.roles) {
+    for (const nemesis::Node& node : role.nodes) std::ofstream(hold(role, node)).close();
+  }
+  bool first_alone = std::ranges::count(target.setup, SetupStep::When::first_ready, &SetupStep::when) > 0;
+  nemesis::Nodes started;
+  for (const Role& role : target.roles.empty() ? std::vector{Role{.nodes = cluster.nodes()}} : target.roles) {
+    for (const std::string& earlier : role.after)
+      cluster.await_ready(target.ready_within, find_role(target, earlier)->nodes);
+    for (const nemesis::Node& node : role.nodes) {
+      if (!role.name.empty()) remove(hold(role, node));
+      if (started.insert(node).second) cluster.start(node);
+      if (first_alone || role.starts_one_at_a_time) cluster.await_ready(target.ready_within, {node});
+      if (!std::exchange(first_alone, false)) continue;
+      do_steps(cluster, std::span(target.setup).subspan(steps_before_readiness(target.setup).size()),
+               SetupStep::When::first_ready);
+    }
   }
 }
 
 }  // namespace
 
 void bring_up(NodeProcesses& cluster, const Target& target) {
-  const std::vector<nemesis::Node> nodes = cluster.nodes();
-  const bool first_alone = std::ranges::any_of(
-      target.setup, [](const SetupStep& step) { return step.when == SetupStep::When::first_ready; });
-  if (first_alone) {
-    cluster.start(nodes.front());
-    cluster.await_ready(target.ready_within, {nodes.front()});
-    do_steps(cluster, std::span(target.setup).subspan(steps_before_readiness(target.setup).size()),
-             SetupStep::When::first_ready);
-  }
-  for (const nemesis::Node& node : nodes) {
-    if (!first_alone || node != nodes.front()) cluster.start(node);
-  }
+  start_in_order(cluster, target);
   if (LeaderTracker* tracker = cluster.observer().leader_tracker()) tracker->start(cluster.capture_peer_packets());
   cluster.await_ready(target.ready_within);
   do_steps(cluster, target.setup, SetupStep::When::all_ready);
+  if (!target.roles.empty()) cluster.watch_groups();
 }
 
 }  // namespace ordeal::harness

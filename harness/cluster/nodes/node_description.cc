@@ -35,6 +35,8 @@ std::vector<NodeVariables> variables_of(const Target& target, const std::vector<
     variables.ip = node.address;
     variables.data = run_folder / "nodes" / node.name / "data";
     variables.binary = target.image ? load_image(binary, *target.image).entrypoint_text() : binary.native();
+    for (const Role& role : target.roles) variables.roles[role.name] = role.nodes;
+    if (target.groups) variables.group_size = target.groups->size;
     variables.ports = loopback_ports(target.loopback, static_cast<int>(nodes.size()));
   }
   const auto first_spare = all.end() - static_cast<std::ptrdiff_t>(std::min(spares, all.size()));
@@ -44,6 +46,11 @@ std::vector<NodeVariables> variables_of(const Target& target, const std::vector<
 }
 
 }  // namespace
+
+Target target_of_node(const Target& target, const std::string& node) {
+  return target_of_node(target, node,
+                        is_supervised(target, node) ? std::filesystem::read_symlink("/proc/self/exe") : "");
+}
 
 Target other_version_of(const Target& target) {
   Target other = target;
@@ -98,9 +105,15 @@ std::vector<NodeDescription> describe_nodes(const Target& target, const std::vec
     if (target.image) node.sandbox.container = std::make_shared<Container>(target, program);
     node.data = variables.data;
     node.folder = node.data.parent_path();
-    node.executable = find_executable(target, substitute(target.command[0], variables), program);
+    for (const Role& role : target.roles) {  // so that a missing program is reported before any node starts
+      if (role.runs_on(variables.node))
+        find_executable(target, substitute((role.command.empty() ? target.command : role.command)[0], variables),
+                        program);
+    }
+    const Target own = target_of_node(target, variables.node);
+    node.executable = find_executable(target, substitute(own.command[0], variables), program);
     node.variables = variables;
-    node.endpoint = substitute(target.endpoint, variables);
+    node.endpoint = substitute(own.endpoint, variables);
   }
   return descriptions;
 }

@@ -31,10 +31,12 @@ struct NodeProbes {
   std::string node;
   std::string endpoint;
   std::map<ProbeKind, NodeProbe> requests{};  // those that the target defines
-  std::string ready_matches{};
+
   std::optional<LeaderProbe> claim{};
   std::optional<StatusReading> reading{};
-  bool tls = false;  // of the endpoint
+  bool tls = false;            // of the endpoint
+  bool only_members = false;   // other nodes are outside the group under test, and are not probed
+  std::string listed_group{};  // if set, a response is a list of groups, of which only this one counts
 
   std::string origin() const {
     if (endpoint.starts_with("http")) return endpoint;  // that of an adapter may be a URL
@@ -51,6 +53,8 @@ struct NodeProbes {
 std::vector<NodeDescription> describe_nodes(const Target& target, const std::vector<SandboxNode>& nodes,
                                             const std::filesystem::path& binary,
                                             const std::filesystem::path& run_folder, std::size_t spares = 0);
+
+Target target_of_node(const Target& target, const std::string& node);  // with this program as the supervisor
 
 // The target with the settings of its other version, which it must have.
 Target other_version_of(const Target& target);

@@ -13,6 +13,7 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/cluster/groups/group_watch.h"
 #include "harness/cluster/nodes/exit_watch.h"
 #include "harness/cluster/nodes/node_life.h"
 #include "harness/cluster/nodes/process_table.h"
@@ -197,6 +198,14 @@ nemesis::RunningProgram NodeProcesses::program(const nemesis::Node& node, const 
   const auto known = target_.programs.find(name);
   if (known == target_.programs.end()) return {};
   nemesis::RunningProgram program{.supervised = known->second.supervised};
+  if (const Role* role = find_role(target_, name)) {
+    if (role->runs_on(node)) program.processes = processes(node);
+    program.supervised = is_supervised(target_, node);
+    std::erase_if(program.processes, [&](pid_t process) {
+      return program.supervised && !has_in_environment(process, std::string(role_assignment) + name);
+    });
+    return program;
+  }
   const re2::RE2& pattern = compiled_pattern(known->second.matches);
   for (const pid_t process : processes(node)) {
     const std::optional<nemesis::ProgramSeen> seen = nemesis::program_of(process);
@@ -237,6 +246,7 @@ bool NodeProcesses::kill_all_of(const Node& node) {
 }
 
 std::vector<nemesis::Node> NodeProcesses::stop_all(milliseconds grace) {
+  group_watch_->stop();
   {
     const std::lock_guard none_starts(starting_);
     closed_ = true;

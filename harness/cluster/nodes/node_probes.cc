@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "harness/cluster/groups/supervisor.h"
 #include "harness/cluster/nodes/cluster_access.h"
 #include "harness/cluster/nodes/node_life.h"
 
@@ -27,6 +28,15 @@ void add_access(NodeProbe& asked, const nemesis::Node& node, const ClusterAccess
 
 }  // namespace
 
+std::vector<ReadyProbe> NodeProcesses::ready_probes(const Node& node) const {
+  std::vector<ReadyProbe> probes;
+  for (const Role& role : target_.roles) {
+    if (role.runs_on(node.name()) && !exists(hold_file(node.description.folder, role.name)))
+      probes.push_back(role.ready);
+  }
+  return probes.empty() ? std::vector{target_.ready} : probes;
+}
+
 // Waits for the node's each-start steps, and then repeats the ready probe while the node lives, up to the deadline.
 // Returns why the node is not ready; empty: it is.
 asio::awaitable<std::string> NodeProcesses::poll_until_ready(const Node& node, milliseconds pause,
@@ -44,14 +54,18 @@ asio::awaitable<std::string> NodeProcesses::poll_until_ready(const Node& node, m
     timer.expires_after(pause);
     co_await timer.async_wait(asio::use_awaitable);
   }
-  const NodeProbes probes = probes_of(node.name());
-  const NodeProbe& probe = probes.requests.at(ProbeKind::ready);
+  std::vector<ReadyProbe> pending = ready_probes(node);
+  NodeProbe probe = question(node.name(), pending.back().question);
   std::string why = "no probe has completed yet";
   while (lives() && steady_clock::now() < deadline) {
     const auto left = std::chrono::duration_cast<milliseconds>(deadline - steady_clock::now());
     const ProbeResponse answer = co_await ask(probe, std::clamp(left, shortest_timeout, longest_timeout));
-    why = why_not(answer, target_.ready.status, probes.ready_matches);
-    if (why.empty()) co_return why;
+    why = why_not(answer, pending.back().status, substitute(pending.back().matches, variables(node.name())));
+    if (why.empty()) {
+      pending.pop_back();
+      if (pending.empty()) co_return why;
+      probe = question(node.name(), pending.back().question);
+    }
     timer.expires_after(probe.tls ? milliseconds(50) : pause);  // a handshake costs both sides about 1 ms of CPU
     co_await timer.async_wait(asio::use_awaitable);
   }
@@ -124,7 +138,12 @@ NodeProbe NodeProcesses::question(const nemesis::Node& node, const ProbeSpec& qu
                   .node = found.description.sandbox,
                   .folder = found.description.folder,
                   .environment = environment_of(target, values),
-                  .elsewhere = listeners_.ask_elsewhere};
+                  .elsewhere = listeners_.ask_elsewhere,
+                  .adapter = target_.client.running,
+                  .endpoint = found.description.endpoint};
+  if (question.way == ProbeSpec::Way::adapter && target_.client.kind != ClientKind::adapter)
+    throw ClusterError(
+        fmt::format("target {}: a probe uses `adapter`, which requires `client: adapter`", target_.name));
   require_askable(asked.question);
   if (question.way == ProbeSpec::Way::command) {
     asked.executable = find_executable(target, asked.question.command.front(), values.binary);
@@ -137,10 +156,12 @@ NodeProbes NodeProcesses::probes_of(const nemesis::Node& name) const {
   const NodeVariables values = variables(name);
   NodeProbes probes{.node = name,
                     .endpoint = endpoint(name),
-                    .ready_matches = substitute(target_.ready.matches, values),
+
                     .claim = target_.leader,
                     .reading = target_.status_reading,
-                    .tls = target_.tls.endpoint};
+                    .tls = target_.tls.endpoint,
+                    .only_members = !target_.roles.empty(),
+                    .listed_group = tests_listed_group(target_) ? values.group : ""};
   probes.requests[ProbeKind::ready] = question(name, target_.ready.question);
   if (target_.leader) {
     probes.requests[ProbeKind::leader] = question(name, target_.leader->question);
@@ -185,7 +206,8 @@ void NodeProcesses::watch_readiness(const nemesis::Node& name) {
     node.joining = false;
   };
   const ProbeSpec::Way way = target_.ready.question.way;
-  const milliseconds pause(way == ProbeSpec::Way::command || way == ProbeSpec::Way::grpc ? 20 : 2);
+  const milliseconds pause(
+      way == ProbeSpec::Way::command || way == ProbeSpec::Way::adapter || way == ProbeSpec::Way::grpc ? 20 : 2);
   const auto never = steady_clock::time_point::max();
   asio::co_spawn(monitor_->loop, poll_until_ready(node, pause, never, lives), done);
 }

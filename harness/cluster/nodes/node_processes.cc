@@ -5,6 +5,7 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/cluster/groups/group_watch.h"
 #include "harness/cluster/leader/leader_tracker.h"
 #include "harness/cluster/leader/peer_capture.h"
 #include "harness/cluster/nodes/cluster_access.h"
@@ -67,8 +68,9 @@ NodeProcesses::NodeProcesses(const Target& target, std::vector<SandboxNode> node
     folders.push_back(node.folder);
     probes.push_back(probes_of(node.sandbox.name));
   }
+  group_watch_ = std::make_unique<GroupWatch>(target_, *this);
   observer_ = std::make_unique<ClusterObserver>(
-      probes, [this] { return this->nodes(); }, clock_);
+      probes, [this] { return this->members(); }, clock_);
   monitor_ = std::make_unique<Monitor>(std::move(folders), target);
 }
 
@@ -89,6 +91,31 @@ std::vector<nemesis::Node> NodeProcesses::nodes() const {
   for (const auto& node : nodes_)
     if (!node->spare) names.push_back(node->name());
   return names;
+}
+
+std::vector<nemesis::Node> NodeProcesses::members() const {
+  return target_.roles.empty() ? nodes() : group_watch_->under_test().members;
+}
+
+std::vector<nemesis::Node> NodeProcesses::serving_nodes() const {
+  std::vector<nemesis::Node> names = nodes();
+  std::erase_if(names, [this](const nemesis::Node& node) { return !has_duty(target_, node, &Role::serves); });
+  return names;
+}
+
+std::map<std::string, nemesis::GroupView> NodeProcesses::groups() const {
+  return group_watch_->views();
+}
+
+void NodeProcesses::watch_groups() {
+  group_watch_->start();
+  const std::string group = group_watch_->under_test().name;
+  for (const auto& node : nodes_) {
+    std::unique_lock lock(mutex_);
+    node->variables.group = group;
+    lock.unlock();
+    observer_->set_probes(probes_of(node->name()));
+  }
 }
 
 std::vector<std::filesystem::path> NodeProcesses::outputs(const nemesis::Node& node) const {
@@ -112,11 +139,14 @@ std::string NodeProcesses::endpoint(const nemesis::Node& node) const {
 std::shared_ptr<const ClusterGuide> NodeProcesses::guide() const {
   auto guide = std::make_shared<ClusterGuide>();
   for (const nemesis::Node& node : all_nodes()) {
+    if (!has_duty(target_, node, &Role::serves)) continue;
     guide->nodes.push_back({.node = node, .endpoint = endpoint(node)});
     auto ports = variables(node).ports;
     for (const auto& [name, port] : ports[node]) guide->nodes.back().ports.push_back(std::to_string(port));
   }
-  guide->leader = [this] { return leader(); };
+  // The leader of one group is no help with the keys of another.
+  if (!target_.groups && (target_.roles.empty() || find_role(target_, target_.group)->serves))
+    guide->leader = [this] { return leader(); };
   if (LeaderTracker* tracker = observer_->leader_tracker()) {
     guide->on_not_leader = std::bind_front(&LeaderTracker::rejected, tracker);
     guide->on_write_accepted = std::bind_front(&LeaderTracker::accepted_write, tracker);

@@ -39,6 +39,7 @@
 
 namespace ordeal::harness {
 
+class GroupWatch;
 struct CapturedValue;
 struct NodeDescription;
 struct ResourceUsage;
@@ -69,6 +70,9 @@ class NodeProcesses : public nemesis::Cluster {
   NodeProcesses& operator=(const NodeProcesses&) = delete;
 
   ClusterObserver& observer() { return *observer_; }
+  GroupWatch& group_watch() { return *group_watch_; }
+  void watch_groups();                               // once the cluster is set up; throws ClusterError
+  std::vector<nemesis::Node> serving_nodes() const;  // those to which clients connect
 
   // From the next start on, nodes are started so that set_clocks() works. Must be called before any node starts.
   void control_clocks() { controls_clocks_ = true; }
@@ -121,6 +125,9 @@ class NodeProcesses : public nemesis::Cluster {
   void note_place(const nemesis::Node& node, int number, bool spare);
 
   std::vector<nemesis::Node> nodes() const override;  // without the spares
+  std::vector<nemesis::Node> members() const override;
+  std::map<std::string, nemesis::GroupView> groups() const override;
+  bool stores_data(const nemesis::Node& node) const override { return has_duty(target_, node, &Role::stores); }
   std::optional<nemesis::Node> leader() const override { return observer_->leader(); }
   void observe_leader_closely(bool closely) override { observer_->observe_leader_closely(closely); }
   std::vector<std::filesystem::path> outputs(const nemesis::Node& node) const override;
@@ -178,6 +185,7 @@ class NodeProcesses : public nemesis::Cluster {
   Node& at(const nemesis::Node& name) const;
   std::vector<Unready> unready(std::chrono::nanoseconds within, const std::vector<nemesis::Node>& nodes);
   void launch_one(Node& node);
+  std::vector<ReadyProbe> ready_probes(const Node& node) const;
   void prepare_node(const Node& node, const Target& target, const NodeVariables& variables, bool first);
   void begin_start_steps(Node& node);
   boost::asio::awaitable<void> run_start_steps(Node& node, pid_t life, std::vector<SetupStep> steps);
@@ -203,6 +211,7 @@ class NodeProcesses : public nemesis::Cluster {
   std::atomic<bool> controls_clocks_ = false, intercepts_reads_ = false;
   std::vector<std::unique_ptr<Node>> nodes_;  // elements are never added or removed later
   std::shared_ptr<ClusterAccess> access_;
+  std::unique_ptr<GroupWatch> group_watch_;
   std::unique_ptr<ClusterObserver> observer_;
 
   std::mutex starting_;  // held while a node starts; taken before mutex_

@@ -49,7 +49,7 @@ void NodeProcesses::launch_one(Node& node) {
     const std::lock_guard lock(mutex_);
     return std::tuple(node.variables, node.joined, node.other, std::exchange(node.prepared, true));
   }();
-  const Target& target = other ? *other_ : target_;
+  const Target target = target_of_node(other ? *other_ : target_, node.name());
   std::filesystem::path executable = description.executable;
   std::vector<std::string> arguments;
   if (const auto& container = description.sandbox.container) {

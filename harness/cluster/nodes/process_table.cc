@@ -18,14 +18,17 @@ std::vector<os::TaskStat> read_process_table() {
   return table;
 }
 
+bool has_in_environment(pid_t process, const std::string& assignment) {
+  return std::ranges::count(os::read_strings(fmt::format("/proc/{}/environ", process)), assignment) > 0;
+}
+
 std::vector<pid_t> daemons_of(const std::filesystem::path& folder, const std::vector<os::TaskStat>& table) {
   const std::string variable = fmt::format("{}={}", node_mark, folder.native());
   const pid_t reaper = simulator::guest::is_active ? ::getppid() : 1;
   std::vector<pid_t> daemons;
   for (const os::TaskStat& entry : table) {
     if (entry.parent != reaper || entry.pid == ::getpid() || entry.is_zombie()) continue;
-    if (std::ranges::count(os::read_strings(fmt::format("/proc/{}/environ", entry.pid)), variable) > 0)
-      daemons.push_back(entry.pid);
+    if (has_in_environment(entry.pid, variable)) daemons.push_back(entry.pid);
   }
   return daemons;
 }

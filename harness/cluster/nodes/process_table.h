@@ -26,4 +26,6 @@ inline constexpr std::string_view node_mark = "ORDEAL_NODE";
 // The processes in `table` whose parent has ended and whose environment names the folder, without zombies. Any thread.
 std::vector<pid_t> daemons_of(const std::filesystem::path& folder, const std::vector<os::TaskStat>& table);
 
+bool has_in_environment(pid_t process, const std::string& assignment);  // "NAME=value"
+
 }  // namespace ordeal::harness

@@ -91,7 +91,9 @@ std::string why_step_failed(const SetupStep& step, const ProbeResponse& answer, 
 
 asio::awaitable<std::string> NodeProcesses::try_step(nemesis::Node node, SetupStep step, milliseconds timeout) {
   const NodeVariables values = variables(node);
-  if (step.skips_first && values.id == 1) co_return "";
+  const Role* role = find_role(target_, step.role);
+  if (role != nullptr && !role->runs_on(node)) co_return "";
+  if (step.skips_first && (role != nullptr ? node == role->nodes.front() : values.id == 1)) co_return "";
   if (const std::string missing = uncaptured_value(step, values); !missing.empty()) {
     if (step.when == SetupStep::When::each_start) co_return "";  // it is meant for later starts
     throw ClusterError(

@@ -90,6 +90,8 @@ struct ClusterObserver::State {
     const auto request = probes->requests.find(kind);
     if (request == probes->requests.end()) {
       result.answer.error = "the target file does not define this probe";
+    } else if (probes->only_members && std::ranges::count(members(), probes->node) == 0) {
+      result.answer = {.error = "the node is not in the group under test", .refused = true};
     } else if (backs_off) {
       result.answer = {.error = "connection refused", .refused = true};
     } else if (request->second.question.request.url.starts_with(probes->origin() + "/")) {
@@ -301,6 +303,11 @@ void ClusterObserver::node_started(const nemesis::Node& name) {
   state_->nodes.at(name).backoff_until.clear();
   state_->start_recording_status(state_->nodes.at(name));
   if (tracker_) tracker_->started(name);
+}
+
+std::int64_t ClusterObserver::life_of(const nemesis::Node& name) const {
+  const std::lock_guard lock(state_->mutex);
+  return state_->nodes.at(name).life;
 }
 
 std::optional<nemesis::Node> ClusterObserver::leader() const {

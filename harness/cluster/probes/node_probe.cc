@@ -17,6 +17,7 @@
 #include <cassert>
 #include <exception>
 
+#include "harness/cluster/adapter/adapter.h"
 #include "harness/cluster/nodes/cluster_access.h"
 #include "harness/cluster/nodes/cluster_error.h"
 #include "harness/cluster/nodes/exit_watch.h"
@@ -101,6 +102,27 @@ asio::awaitable<ProbeResponse> ask_by_protocol(Protocol protocol, const NodeProb
     if (failed) response.body.insert(0, status_label(protocol, response.status) + " ");
     response.status = failed ? 500 : 200;
   }
+  co_return to_probe_answer(std::move(response), within);
+}
+
+// Polls, because this event loop may be destroyed before the adapter responds.
+asio::awaitable<ProbeResponse> ask_adapter_to_probe(const NodeProbe& probe, milliseconds within) {
+  if (!probe.adapter) throw ClusterError("the adapter does not run on this host");
+  const std::vector<std::string>& arguments = probe.question.command;
+  auto pending = probe.adapter->submit({probe.node.name, probe.endpoint, ""},
+                                       {"probe", "", checker::List(arguments.begin(), arguments.end())}, within);
+  asio::steady_timer timer(co_await asio::this_coro::executor);
+  for (milliseconds pause(2); pending.wait_for(milliseconds(0)) != std::future_status::ready;
+       pause = std::min(2 * pause, milliseconds(32))) {
+    timer.expires_after(pause);
+    co_await timer.async_wait(asio::use_awaitable);
+  }
+  const AdapterReply reply = pending.get();
+  HttpResult response;
+  response.transport_error = reply.reach == AdapterReply::Reach::answered ? printable(reply.answer.error) : "timeout";
+  if (reply.answer.type == checker::EventType::ok) response.status = 200;
+  const boost::json::value fields = json_or_null(reply.answer.line);
+  response.body = as_text(field_of(fields, "value"));
   co_return to_probe_answer(std::move(response), within);
 }
 
@@ -197,7 +219,7 @@ bool uses_tls(const ProbeSpec& question) {
 }
 
 void require_askable(const ProbeSpec& question) {
-  if (question.way != ProbeSpec::Way::command) probe_url_of(question);
+  if (question.way != ProbeSpec::Way::command && question.way != ProbeSpec::Way::adapter) probe_url_of(question);
 }
 
 asio::awaitable<ProbeResponse> ask(const NodeProbe& question, milliseconds within,
@@ -208,6 +230,8 @@ asio::awaitable<ProbeResponse> ask(const NodeProbe& question, milliseconds withi
     if (way == ProbeSpec::Way::resp || way == ProbeSpec::Way::grpc) {
       const Protocol protocol = way == ProbeSpec::Way::resp ? Protocol::resp : Protocol::grpc;
       answer = co_await ask_by_protocol(protocol, question, within);
+    } else if (way == ProbeSpec::Way::adapter) {
+      answer = co_await ask_adapter_to_probe(question, within);
     } else if (way != ProbeSpec::Way::command) {
       HttpResult response = co_await ask_by_socket(question, within, kept);
       answer = to_probe_answer(std::move(response), within);
@@ -263,6 +287,8 @@ std::string as_said(const ProbeSpec& question) {
       return redacted(fmt::format("sending {} to {}", fmt::join(question.command, " "), question.address));
     case ProbeSpec::Way::grpc:
       return fmt::format("calling {}{}", question.address, question.request.url);
+    case ProbeSpec::Way::adapter:
+      return redacted(fmt::format("the adapter's probe \"{}\"", fmt::join(question.command, " ")));
     case ProbeSpec::Way::command:
       return redacted(fmt::format("{}", fmt::join(question.command, " ")));
   }

@@ -15,6 +15,7 @@
 
 namespace ordeal::harness {
 
+class Adapter;
 class HttpConnection;
 class TlsContext;
 
@@ -44,6 +45,8 @@ struct NodeProbe {
   // the target's file, and reach the node by its address.
   std::function<boost::asio::awaitable<ProbeResponse>(const NodeProbe&, std::chrono::milliseconds)> elsewhere{};
   std::shared_ptr<const TlsContext> tls{};  // required for https:// and tls://
+  std::shared_ptr<Adapter> adapter{};
+  std::string endpoint{};  // for the adapter
 };
 
 bool uses_tls(const ProbeSpec& question);

@@ -2,11 +2,13 @@
 
 #include <fmt/format.h>
 
+#include "harness/cluster/groups/group_list.h"
 #include "harness/cluster/probes/reported_status.h"
 
 namespace ordeal::harness {
 
 void ProbeResult::parse(const NodeProbes& probes) {
+  if (!probes.listed_group.empty()) answer.body = entry_of_group(answer.body, probes.listed_group);
   if (answer.status == 200 && probes.shows_leader(kind)) term = claimed_term(*probes.claim, answer.body);
   if (answer.status == 0) {
     view.silent = answer.error;

@@ -33,11 +33,15 @@ class TargetControl final : public nemesis::Control {
   nemesis::Reply add(const nemesis::Node& asked, const nemesis::Node& node, Within within) override;
   nemesis::Reply promote(const nemesis::Node& asked, const nemesis::Member& member, Within within) override;
   nemesis::Reply remove(const nemesis::Node& asked, const nemesis::Member& member, Within within) override;
+  std::map<std::string, std::string> actions() const override;
+  nemesis::Reply perform(const std::string& action, const nemesis::Node& at) override;
+  nemesis::Reply undo(const std::string& action, const nemesis::Node& at) override;
   nemesis::Nodes spares() const override;
   void start_anew(const nemesis::Node& node, const nemesis::Nodes& beside, const nemesis::Node& first) override;
   void retire(const nemesis::Node& node) override;
 
  private:
+  nemesis::Reply run_steps(const std::vector<SetupStep>& steps, const nemesis::Node& at);
   nemesis::Reply send(const ChangeRequest& request, const nemesis::Node& asked, const nemesis::Member& about,
                       Within within) const;
   ProbeResponse ask(const ProbeSpec& question, const nemesis::Node& asked, const MemberVariables& about,

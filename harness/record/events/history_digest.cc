@@ -32,6 +32,8 @@ void HistoryDigest::load_ended(nanoseconds time) {
 }
 
 void HistoryDigest::observe(const Event& event) {
+  if (event.process == checker::nemesis_process && event.f == checker::group_observation)
+    groups_.push_back({event.time, checker::group_in(event.value)});
   ++events_;
   end_ = std::max(end_, event.time);
   if (!event.node.empty() && nodes_.size() < most_nodes) nodes_.insert(event.node);

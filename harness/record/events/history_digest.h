@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "checker/event.h"
+#include "checker/groups/topology.h"
 #include "checker/pipeline/check_kind.h"
 #include "checker/statistics/history_statistics.h"
 #include "harness/record/events/failure_moment.h"
@@ -31,6 +32,12 @@ struct Leadership {
   std::int64_t term = 0;                            // 0: not told
   std::optional<std::chrono::nanoseconds> until{};  // when it said that it no longer is
   bool inferred = false;                            // the node reported nothing
+};
+
+// A role or group from this time on.
+struct GroupChange {
+  std::chrono::nanoseconds time;
+  checker::Group group;
 };
 
 class HistoryDigest {
@@ -52,6 +59,7 @@ class HistoryDigest {
   const std::vector<FaultSpan>& faults() const { return faults_.spans(); }
   const std::vector<Leadership>& leaders() const { return leaders_.empty() ? inferred_leaders_ : leaders_; }
   const RoleHistory& roles() const { return roles_; }
+  const std::vector<GroupChange>& groups() const { return groups_; }
   // For the checks whose failures are events of the history, such as steps and liveness.
   std::vector<FailureMoment> moments_of(checker::CheckKind check) const;
   const std::vector<SnapshotSeen>& snapshots() const { return snapshots_.seen(); }
@@ -73,6 +81,7 @@ class HistoryDigest {
   std::vector<Leadership> leaders_, inferred_leaders_;
   std::set<std::string> inferred_from_;
   RoleHistory roles_;
+  std::vector<GroupChange> groups_;
   std::map<checker::CheckKind, std::vector<FailureMoment>> failures_;
   std::chrono::nanoseconds step_began_{0}, healed_{0};
   std::optional<std::chrono::nanoseconds> stall_at_violation_;  // afterwards ordeal itself pauses the nodes

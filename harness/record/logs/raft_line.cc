@@ -21,7 +21,7 @@ namespace json = boost::json;
 // Each function for a field sets the error of the line if the value has another type.
 class RaftFieldReader {
  public:
-  explicit RaftFieldReader(RaftLine& line) : event_(line.event), error_(line.error) {}
+  explicit RaftFieldReader(RaftLine& line) : event_(line.event), error_(line.error), group_(line.group) {}
 
   void read(const json::object& fields) {
     using checker::raft_event_formats;
@@ -57,6 +57,7 @@ class RaftFieldReader {
     if (key == "hash") event_.hash = std::hash<std::string>()(name(field));
     if (key == "for") event_.candidate = name(field);
     if (key == "by") event_.voter = name(field);
+    if (key == "group") group_ = name(field);
     if (key == "id") event_.id = name(field);
     if (key == "voters") event_.configuration.voters = names(field);
     if (key == "old_voters") event_.configuration.old_voters = names(field);
@@ -101,6 +102,7 @@ class RaftFieldReader {
 
   checker::RaftEvent& event_;
   std::string& error_;
+  std::string& group_;
   std::optional<std::uint64_t> last_index_, last_term_;
 };
 

@@ -17,6 +17,7 @@ struct RaftLine {
   checker::RaftEvent event{};
   std::string error{};      // if the event is malformed
   bool may_be_cut = false;  // nothing shows that the node wrote the whole line
+  std::string group{};      // if the node belongs to several
 };
 
 class RaftLineParser {

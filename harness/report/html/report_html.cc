@@ -17,6 +17,7 @@
 #include "harness/report/html/broken_rule_html.h"
 #include "harness/report/html/causality_plot.h"
 #include "harness/report/html/evidence_html.h"
+#include "harness/report/html/group_table.h"
 #include "harness/report/html/log_tables.h"
 #include "harness/report/html/operation_explorer.h"
 #include "harness/report/html/run_chart.h"
@@ -303,6 +304,7 @@ std::string to_html(const Results& results, const HistoryDigest& history, const 
       {"log_lines", log_tables(links.log_lines, links.nodes)},
       {"failing_keys", failing_keys_table(results)},
       {"explorer", operation_explorer(results, links.operations)},
+      {"groups", topology_table(history.groups()).html()},
       {"chart", run_chart(results, history)},
       {"coverage", coverage_words(results)},
       {"coverage_points", coverage_table(results.coverage.situations)},

@@ -37,6 +37,7 @@ struct BulkJob {
   script::Bulk step;
   ClientOptions options;
   std::stop_token stop;
+  checker::GroupKeys group;
   std::uint64_t clients = 0;  // that have not ended
   std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::now() + step.within;
   std::uint64_t started = 0;  // requests
@@ -78,7 +79,7 @@ struct BulkClients::State {
     workloads::Operation operation{.f = typical_call(step).f, .key = {}, .value = {}};
     for (std::chrono::milliseconds delay{0}; job.has_more();) {
       const std::uint64_t key = step.first_key + job.started++ % step.keys;
-      operation.key = fmt::format("{}bulk-{}", step_register_prefix, key);
+      operation.key = job.group.place(fmt::format("{}bulk-{}", step_register_prefix, key));
       if (step.kind == script::Bulk::Kind::write) operation.value = ++last_value;
       const checker::Event completion = co_await client.invoke(process, operation, step.timeout);
       job.count(completion);
@@ -110,13 +111,14 @@ BulkClients::BulkClients(Recorder& recorder, ProcessNumbers& processes)
 
 BulkClients::~BulkClients() = default;
 
-std::future<BulkCounts> BulkClients::send(const script::Bulk& step, ClientOptions options, std::stop_token stop) {
+std::future<BulkCounts> BulkClients::send(const script::Bulk& step, ClientOptions options, std::stop_token stop,
+                                          const checker::GroupKeys& group) {
   State& state = *state_;
   const std::uint64_t available = state.max_clients - std::min(state.max_clients, state.clients.load());
   const std::uint64_t clients = std::max<std::uint64_t>(1, std::min({step.concurrency, step.count, available}));
   state.clients += clients;
   options.session_per_request = step.sessions;
-  const auto job = std::make_shared<BulkJob>(BulkJob{step, std::move(options), std::move(stop), clients});
+  const auto job = std::make_shared<BulkJob>(BulkJob{step, std::move(options), std::move(stop), group, clients});
   std::future<BulkCounts> result = job->result.get_future();
   for (std::uint64_t i = 0; i < clients; ++i) {
     boost::asio::co_spawn(state.io, state.run_client(*job), [&state, job](const std::exception_ptr& error) {

@@ -20,7 +20,8 @@ class BulkClients {
   ~BulkClients();  // waits for open requests
 
   // See Clients::send_bulk(). All connections of the step are closed when the result is ready.
-  std::future<BulkCounts> send(const script::Bulk& step, ClientOptions options, std::stop_token stop);
+  std::future<BulkCounts> send(const script::Bulk& step, ClientOptions options, std::stop_token stop,
+                               const checker::GroupKeys& group = {});
 
  private:
   struct State;

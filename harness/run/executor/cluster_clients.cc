@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "checker/status/leader_claim.h"
+#include "harness/cluster/groups/group_watch.h"
 #include "harness/record/events/run_events.h"
 #include "harness/run/load/recorded_client.h"
 #include "harness/spec/script/reserved_keys.h"
@@ -129,7 +130,7 @@ ClusterClients::ClusterClients(const script::Script& script, ClusterSession& ses
   steps_ = std::make_unique<StepClients>(session.recorder(), load());
   if (has_bulk(script)) bulk_ = std::make_unique<BulkClients>(session.recorder(), steps_->numbers);
   session.recorder().listen(this, [this, has_load = script.has_load](const checker::Event& event) {
-    if (event.key && (!has_load || event.key->starts_with(key_marker))) step_keys_.observe(event);
+    if (event.key && (!has_load || has_prefix(*event.key, key_marker))) step_keys_.observe(event);
     acknowledged_.observe(event);
     if (uses_only_leaders_) track_leaders(event);
   });
@@ -152,13 +153,34 @@ ClusterClients::~ClusterClients() {
   session_.recorder().unlisten(this);
 }
 
+// A request for a node that serves no clients always goes to the same other node.
+nemesis::Node ClusterClients::entry_for(const nemesis::Node& node) const {
+  if (has_duty(session_.target(), node, &Role::serves)) return node;
+  const std::vector<nemesis::Node> serving = session_.cluster().serving_nodes();
+  return serving[static_cast<std::size_t>(session_.cluster().variables(node).id - 1) % serving.size()];
+}
+
+checker::GroupKeys ClusterClients::keys_under_test() const {
+  return session_.cluster().group_watch().under_test().keys;
+}
+
+std::vector<checker::Quorum> ClusterClients::other_quorums() const {
+  if (session_.target().roles.empty()) return {};
+  std::vector<checker::Quorum> quorums =
+      session_.cluster().group_watch().quorums_of(keys_under_test().place(std::string(probe_key)));
+  const std::vector<nemesis::Node> members = session_.cluster().members();
+  std::erase(quorums, checker::Quorum{members, members.size() / 2 + 1});
+  return quorums;
+}
+
 ClientOptions ClusterClients::options_for(const script::Call& call) const {
   ClientOptions options{.client = session_.target().client,
-                        .node = call.at,
-                        .address = session_.cluster().endpoint(call.at),
+                        .node = entry_for(call.at),
+                        .address = session_.cluster().endpoint(entry_for(call.at)),
                         .read_mode = call.read_modes.front(),
                         .value_bytes = call.bytes};
-  for (const nemesis::Node& node : call.retry_at) options.retry_at.push_back(session_.cluster().endpoint(node));
+  for (const nemesis::Node& node : call.retry_at)
+    options.retry_at.push_back(session_.cluster().endpoint(entry_for(node)));
   // The request may be redirected only by the node that the step names. If the client could find the leader in another
   // way, a partitioned node would seem to serve.
   if (auto& guide = options.client.guide) {
@@ -171,7 +193,7 @@ ClientOptions ClusterClients::options_for(const script::Call& call) const {
 
 std::future<BulkCounts> ClusterClients::send_bulk(const script::Bulk& bulk, std::stop_token stop) {
   largest_value_ = std::max(largest_value_, bulk.bytes);
-  return bulk_->send(bulk, options_for(typical_call(bulk)), std::move(stop));
+  return bulk_->send(bulk, options_for(typical_call(bulk)), std::move(stop), keys_under_test());
 }
 
 std::function<std::future<checker::Event>()> ClusterClients::prepare(const script::Call& call) {
@@ -181,9 +203,11 @@ std::function<std::future<checker::Event>()> ClusterClients::prepare(const scrip
     return prepare(moved);
   }
   const ClientOptions options = options_for(call);
-  if (call.recorded) keys_.insert(call.key);
-  return [this, call, options] {
-    return steps_->spawn(call.recorded ? steps_->recorded(call, options) : steps_->unrecorded(call, options));
+  script::Call placed = call;
+  placed.key = keys_under_test().place(call.key);
+  if (call.recorded) keys_.insert(placed.key);
+  return [this, placed, options] {
+    return steps_->spawn(placed.recorded ? steps_->recorded(placed, options) : steps_->unrecorded(placed, options));
   };
 }
 
@@ -224,9 +248,11 @@ LocalReads ClusterClients::read_locally(const nemesis::Nodes& nodes) {
     if (read.f == "read" && read.steps == nullptr && acknowledged_.contains(read.key))
       keys.push_back({.name = read.key, .was_changed = true});
   }
+  if (const checker::GroupKeys held = keys_under_test(); session_.target().groups)
+    std::erase_if(keys, [&](const StepKey& key) { return !held.contains(key.name); });
   LocalReads reads{sample_keys(keys, std::clamp<std::uint64_t>(sampled_bytes / largest_value_, 6, 199))};
   reads.is_sample = reads.keys.size() < keys.size();
-  reads.keys.emplace(reads.keys.begin(), probe_key);
+  reads.keys.emplace(reads.keys.begin(), keys_under_test().place(std::string(probe_key)));
   std::map<nemesis::Node, std::future<std::vector<Outcome>>> responses;
   for (const nemesis::Node& node : nodes) {
     const script::Call call{.at = node, .f = "read", .read_modes = {"local"}};

@@ -31,6 +31,7 @@ class ClusterClients final : public Clients {
   const StepKeys& keys() const override { return step_keys_; }
   std::future<KeyReading> read(const nemesis::Node& node, const std::string& key) override;
   LocalReads read_locally(const nemesis::Nodes& nodes) override;
+  std::vector<checker::Quorum> other_quorums() const override;
 
   Load* load() { return load_.get(); }  // nullptr: the script has none
 
@@ -45,6 +46,8 @@ class ClusterClients final : public Clients {
 
   ClientOptions options_for(const script::Call& call) const;
 
+  nemesis::Node entry_for(const nemesis::Node& node) const;
+  checker::GroupKeys keys_under_test() const;
   void track_leaders(const checker::Event& event);
   nemesis::Nodes leaders() const;
 

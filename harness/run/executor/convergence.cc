@@ -69,7 +69,7 @@ std::vector<MemberProgress> Executor::await_convergence() const {
   const nemesis::Nodes failed = failed_nodes();
   nemesis::Nodes members;
   std::vector<MemberProgress> progress;
-  for (const nemesis::Node& node : environment_.cluster.nodes()) {
+  for (const nemesis::Node& node : environment_.cluster.members()) {
     if (failed.contains(node) || faults_.roster().joining.contains(node)) {
       progress.push_back({node, MemberState::unobservable,
                           faults_.damaged().contains(node)               ? "a fault corrupted its files"

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "checker/groups/topology.h"
 #include "harness/cluster/clients/client.h"
 #include "harness/cluster/probes/resource_usage.h"
 #include "harness/record/events/recorder.h"
@@ -74,6 +75,9 @@ class Clients {
   virtual LoadProgress load_progress() const = 0;
 
   virtual const StepKeys& keys() const = 0;
+
+  // What a write of the probe key needs besides a majority of the group under test.
+  virtual std::vector<checker::Quorum> other_quorums() const { return {}; }
   // A recorded, linearizable read on a new connection.
   virtual std::future<KeyReading> read(const nemesis::Node& node, const std::string& key) = 0;
   // These reads follow no redirect and stay out of the history. The load must have stopped.

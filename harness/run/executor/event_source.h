@@ -36,7 +36,7 @@ class EventSource {
   // The nodes at which the event counts, as far as the leader is known.
   nemesis::Nodes places() const {
     if (event_.at == nemesis::Place::named) return {context_.bindings.nodes.at(event_.node)};
-    const std::vector<nemesis::Node> nodes = cluster_.nodes();
+    const std::vector<nemesis::Node> nodes = event_.at == nemesis::Place::any ? cluster_.nodes() : cluster_.members();
     nemesis::Nodes all(nodes.begin(), nodes.end());
     const nemesis::Place at = event_.kind == nemesis::EventKind::append ? nemesis::Place::leader : event_.at;
     if (at == nemesis::Place::any) return all;

@@ -28,7 +28,7 @@ Executor::Executor(const script::Script& script, const Target& target, Context c
           {.status = [this](const nemesis::Nodes& nodes) { return environment_.status.query(nodes, true, false); },
            .traffic = std::move(context.traffic),
            .now = [this] { return now() - run_start_; }}) {
-  for (const nemesis::Node& node : node_names(script.settings.nodes + script.settings.spares))
+  for (const nemesis::Node& node : node_names(cluster_size(target, script.settings.nodes) + script.settings.spares))
     bindings_.nodes[node] = node;
   bindings_.nodes.emplace(nemesis::clients_name, nemesis::clients_name);
 }
@@ -82,6 +82,8 @@ StepOutcome Executor::outcome_of(const script::Step& step) {
   if (outcome.end == StepEnd::violated && (!on_course_ || background_fault_was_missed())) {
     return {StepEnd::skipped, "an earlier step missed its state, so this invariant does not apply"};
   }
+  if (outcome.end == StepEnd::violated && target_.groups && environment_.cluster.members() != first_members_)
+    return {StepEnd::unexpected, outcome.detail + "; this proves nothing, because the members of the group changed"};
   if (outcome.end == StepEnd::violated && script::relies_on_inferred_leader(script_, target_)) {
     return {StepEnd::unexpected, outcome.detail + "; this proves nothing, because the leader was only inferred"};
   }
@@ -94,7 +96,7 @@ void Executor::bind_defaults(const script::Step& step) {
     bindings_.notes.try_emplace(let->name, std::int64_t{0});
   const auto* leader = script::awaited<script::Leader>(step);
   if (leader == nullptr) return;
-  const std::vector<nemesis::Node> all = environment_.cluster.nodes();
+  const std::vector<nemesis::Node> all = environment_.cluster.members();
   std::size_t next = 0;
   bindings_.nodes.try_emplace(leader->name, all[next++]);
   for (const std::string& name : leader->followers) bindings_.nodes.try_emplace(name, all[next++ % all.size()]);
@@ -185,7 +187,7 @@ Observation Executor::observe(const script::Leader& wanted) {
   const nemesis::Nodes except = nodes(wanted.except);
   if (const auto leader = environment_.status.find_leader(except, wanted.newly_elected)) return bind(wanted, *leader);
   // An excluded node may well lead, and so may one that does not respond.
-  std::vector<nemesis::Node> asked = environment_.cluster.nodes();
+  std::vector<nemesis::Node> asked = environment_.cluster.members();
   std::erase_if(asked, [&](const nemesis::Node& one) { return except.contains(one); });
   return {.holds = false,
           .seen = fmt::format("none of {} {} {} leader", fmt::join(asked, ", "),
@@ -196,7 +198,7 @@ Observation Executor::observe(const script::Leader& wanted) {
 // Later steps rely on the names being bound to different nodes, even if none of them leads.
 void Executor::bind_any(const script::Leader& wanted) {
   const nemesis::Nodes except = nodes(wanted.except);
-  const std::vector<nemesis::Node> all = environment_.cluster.nodes();
+  const std::vector<nemesis::Node> all = environment_.cluster.members();
   const auto any = std::ranges::find_if(all, [&](const nemesis::Node& one) { return !except.contains(one); });
   bind(wanted, any == all.end() ? all.front() : *any);
 }
@@ -219,7 +221,7 @@ Observation Executor::bind(const script::Leader& wanted, const nemesis::Node& le
   bindings_.nodes[wanted.name] = leader;
   std::string seen = fmt::format("{} is {}", wanted.name, leader);
   auto name = wanted.followers.begin();
-  for (const nemesis::Node& other : environment_.cluster.nodes()) {
+  for (const nemesis::Node& other : environment_.cluster.members()) {
     if (other == leader || except.contains(other) || name == wanted.followers.end()) continue;
     seen += fmt::format(", {} is {}", *name, other);
     bindings_.nodes[*name++] = other;

@@ -149,6 +149,7 @@ class Executor {
   const script::Script& script_;
   const Target& target_;
   const Environment environment_;
+  const std::vector<nemesis::Node> first_members_ = environment_.cluster.members();
   FaultDriver& faults_;
   Clients& clients_;
   const std::function<RunState()> supervise_;

@@ -264,7 +264,12 @@ void FaultDriver::fire(Group& group, const SeenEvent& event) {
 nemesis::Aim FaultDriver::choose_targets(FaultId id, const std::optional<nemesis::Node>& event_node) const {
   const script::Inject step = state(id).step;
   const nemesis::Cluster& cluster = environment_.cluster;
-  nemesis::ClusterView view{.nodes = cluster.nodes(), .leader = cluster.leader(), .event = event_node};
+  nemesis::ClusterView view{
+      .nodes = cluster.nodes(), .leader = cluster.leader(), .event = event_node, .groups = cluster.groups()};
+  if (!view.groups.empty()) view.members = cluster.members();
+  if (std::visit([]<typename Kind>(const Kind&) { return nemesis::mechanism_of<Kind>() == nemesis::Mechanism::disks; },
+                 step.fault))
+    std::erase_if(view.nodes, [&](const nemesis::Node& node) { return !cluster.stores_data(node); });
   if (!step.aim && nemesis::takes_any_node(step.fault)) {  // it would be wasted on a node that is down
     std::vector<nemesis::Node> running = view.nodes;
     std::erase_if(running, [&](const nemesis::Node& node) { return cluster.processes(node).empty(); });

@@ -20,6 +20,25 @@ using ChangeKind = script::ChangeMember::Kind;
 constexpr std::chrono::milliseconds change_timeout = 2s;     // of one request that will be retried
 constexpr std::chrono::milliseconds successor_timeout = 5s;  // after a transfer, until the request is repeated
 
+// The voters that partitions separate from every majority. Such a node may still claim to lead.
+nemesis::Nodes cut_off_voters(const nemesis::Nodes& voters, const std::vector<FaultState>& faults) {
+  std::map<nemesis::Node, nemesis::Nodes> unreachable;
+  for (const FaultState& fault : faults) {
+    for (const auto& [receiver, senders] : fault.aim.grudge) {
+      for (const nemesis::Node& sender : senders) {
+        if (!voters.contains(sender) || !voters.contains(receiver)) continue;
+        unreachable[receiver].insert(sender);
+        unreachable[sender].insert(receiver);
+      }
+    }
+  }
+  nemesis::Nodes cut_off;
+  for (const auto& [node, others] : unreachable) {
+    if (2 * others.size() >= voters.size()) cut_off.insert(node);
+  }
+  return cut_off;
+}
+
 }  // namespace
 
 script::Call Executor::resolved(script::Call call) const {
@@ -50,7 +69,8 @@ StepOutcome Executor::execute(const script::Invoke& invoke) {
     if (!should_retry(invoke.expectation, completion, attempts, now() > deadline) || must_end()) {
       return outcome_of_response(invoke.expectation, completion, retryable);
     }
-    if (completion.error == not_leader || follows_leader) call.at = find_leader().value_or(invoke.call.at);
+    if (completion.error == not_leader || follows_leader)
+      call.at = find_leader(cut_off_voters(voters(), faults_.active())).value_or(invoke.call.at);
   }
 }
 

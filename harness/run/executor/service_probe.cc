@@ -34,7 +34,8 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   // No bound is declared for a slow or erratic node. Raft also guarantees no progress under every partial partition, so
   // a partition stays only where the script meant the cluster to serve under it. Around a wrongly inferred
   // leader, it is not the partition that the script meant.
-  const bool keeps_partitions = on_course_ && !script::relies_on_inferred_leader(script_, target_) &&
+  const bool keeps_partitions = on_course_ && clients_.other_quorums().empty() &&
+                                !script::relies_on_inferred_leader(script_, target_) &&
                                 (script::awaited<script::Leader>(step) || script::call_in(step));
   const auto heals = [&](const nemesis::Fault& fault) {
     using namespace nemesis;
@@ -54,6 +55,11 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   possible_voters.insert(doubtful_.begin(), doubtful_.end());
   for (const auto& [node, request] : faults_.roster().open_requests) possible_voters.insert(node);
   const auto majority = [&] {
+    for (const checker::Quorum& quorum : clients_.other_quorums()) {
+      const auto is_healthy = [failed = failed_nodes()](const nemesis::Node& node) { return !failed.contains(node); };
+      if (!dropped.empty() || std::cmp_less(std::ranges::count_if(quorum.nodes, is_healthy), quorum.size))
+        return nemesis::Nodes();
+    }
     // However the undecided changes end, the voters are among these nodes.
     const bool all_are_healthy = !has_active_fault() && faults_.damaged().empty() && faults_.roster().joining.empty() &&
                                  std::ranges::includes(environment_.cluster.running(), possible_voters);
@@ -96,7 +102,7 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
 nemesis::Nodes Executor::voters() const {
   const nemesis::Roster roster = faults_.roster();
   nemesis::Nodes voters;
-  for (const nemesis::Node& node : nemesis::VotingGroup::of_cluster(environment_.cluster.nodes()).voters()) {
+  for (const nemesis::Node& node : nemesis::VotingGroup::of_cluster(environment_.cluster.members()).voters()) {
     if (!roster.removed.contains(node) && !roster.learners.contains(node)) voters.insert(node);
   }
   return voters;

@@ -91,6 +91,7 @@ Target with_running_adapter(Target target, const RunDirectory& folder) {
   const AdapterAbilities abilities = client.running->start();
   client.operations = abilities.operations;
   client.reads = abilities.reads;
+  client.declares_padding = abilities.padding;
   return target;
 }
 

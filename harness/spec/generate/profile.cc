@@ -141,7 +141,7 @@ class ProfileChooser {
 
   void choose_faults() {
     using namespace nemesis;
-    const bool tests_storage = focuses_on({replication, snapshot_save, restart}) ||
+    const bool tests_storage = focuses_on({replication, action, snapshot_save, restart}) ||
                                (focuses_on({snapshot_transfer}) && scale_.batch_bytes == 0);
     const bool restarts = tests_storage || !one_in(focuses_on({truncation}) ? 2 : 5);
     profile_.has_disk_faults = restarts && (tests_storage ? !one_in(4) : one_in(3)) &&
@@ -216,7 +216,7 @@ class ProfileChooser {
   }
 
   void choose_load() {
-    settings_.clients = std::max(4, settings_.nodes * random_.between(1, 2));
+    settings_.clients = std::max(4, cluster_size(target_, settings_.nodes) * random_.between(1, 2));
     settings_.rate = profile_.pace.limit_rate(static_cast<double>(log_uniform(random_, 16, one_in(8) ? 512 : 64)));
     settings_.timeout = {profile_.pace.request_timeout(200ms), profile_.pace.request_timeout(1s)};
     settings_.any_workload = true;
@@ -243,9 +243,9 @@ class ProfileChooser {
 }  // namespace
 
 std::string_view name_of(Activity activity) {
-  constexpr std::string_view names[]{"replication",       "election",      "catch-up",
-                                     "membership-change", "snapshot-save", "leadership-transfer",
-                                     "truncation",        "restart",       "snapshot-transfer"};
+  constexpr std::string_view names[]{
+      "replication",         "election",   "catch-up", "membership-change", "snapshot-save",
+      "leadership-transfer", "truncation", "restart",  "snapshot-transfer", "action"};
   return names[static_cast<std::size_t>(activity)];
 }
 
@@ -253,6 +253,7 @@ std::vector<Activity> supported_activities(const Target& target) {
   using enum Activity;
   std::vector all{replication,         election,   catch_up, membership_change, snapshot_save,
                   leadership_transfer, truncation, restart,  snapshot_transfer};
+  if (!target.actions.empty() && offers(target, {nemesis::NamedActionSpec{}})) all.push_back(action);
   if (!target.members) std::erase(all, membership_change);
   if (!target.transfer) std::erase(all, leadership_transfer);
   if (!offers(target, {nemesis::KillSpec{}})) std::erase(all, restart);

@@ -29,7 +29,8 @@ enum class Activity : std::uint8_t {
   leadership_transfer,
   truncation,
   restart,
-  snapshot_transfer
+  snapshot_transfer,
+  action  // one that the target file declares
 };
 std::string_view name_of(Activity activity);
 std::vector<Activity> supported_activities(const Target& target);

@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include <re2/re2.h>
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/schema/units.h"
 
@@ -81,9 +82,18 @@ ValueType<Selector> SettingTypes::of(const Selector&) const {
       refuse(setting,
              fmt::format("the node name {} must be in a nested list; use [{}]", described(setting), setting.node.text));
     }
-    return Selector{read_choice(setting)};
+    YamlNode word = setting.node;
+    const std::size_t at = word.text.find('@');
+    if (at == std::string::npos) return Selector{read_choice(setting)};
+    const std::string group = word.text.substr(at + 1);
+    if (!RE2::FullMatch(group, R"([\w.-]+)"))
+      refuse(setting,
+             fmt::format("invalid role or group in {}; use a target such as leader@controller", described(setting)));
+    word.text.resize(at);
+    return Selector{read_choice({word, setting.path}), {}, group};
   };
-  return {choice | list_shape(a_string()), read, [](const Selector& value) { return to_string(value); }};
+  const Shape in_group(Shape::Kind::scalar, "target@group", R"("type":"string","pattern":"^[a-z-]+@.+$")");
+  return {choice | in_group | list_shape(a_string()), read, [](const Selector& value) { return to_string(value); }};
 }
 
 ValueType<std::string> SettingTypes::of(const std::string&) const {

@@ -97,6 +97,16 @@ void adapt_reads(std::vector<Step>& steps, const Target& target) {
   }
 }
 
+// A node that is cut off from its group may still reach the leader through other nodes, and so may a client.
+void allow_other_routes(std::vector<Step>& steps) {
+  constexpr auto ok = checker::EventType::ok;
+  for (Step& step : steps) {
+    Expectation* expectation = expectation_in(step);
+    if (expectation == nullptr || expectation->kind == Expectation::Kind::needs) continue;
+    if (std::ranges::count(expectation->types, ok) == 0) expectation->types.push_back(ok);
+  }
+}
+
 std::string without_prefix(const std::string& key) {
   for (const std::string_view prefix : {step_register_prefix, step_counter_prefix, key_marker}) {
     if (key.starts_with(prefix)) return key.substr(prefix.size());
@@ -106,7 +116,7 @@ std::string without_prefix(const std::string& key) {
 
 // Gives each key the prefix of its model. A key that is both written and incremented has none, and is not recorded.
 void adapt_keys(Script& script, const Target& target) {
-  if (!script.has_load && !needs_packet_capture(script, target) && !has_bulk(script)) return;
+  if (!target.groups && !script.has_load && !needs_packet_capture(script, target) && !has_bulk(script)) return;
   std::set<std::string> written, incremented;
   for (Step& step : script.steps) {
     Call* call = call_in(step);
@@ -141,6 +151,7 @@ void adapt(Script& script, const Target& target) {
     step.action = Await{Elapsed{sleep->duration + sleep->election_timeouts * election_timeout(target, settings.knobs)}};
   }
   if (!script.strict) relax(script.steps, pace_of(target, settings.knobs));
+  if (!target.roles.empty()) allow_other_routes(script.steps);
   split_assertions(script.steps, target);
   adapt_reads(script.steps, target);
   adapt_keys(script, target);
@@ -215,7 +226,7 @@ Compiled compile_script(Script script, const Scenario& scenario, const Target& t
   }
   if (settings.pin == pin_to_leader && !target.leader) add("`pin: leader` needs `leader` in the target file");
   add(why_behaviors_unsupported(settings.behaviors, target));
-  add(why_unsupported_size(settings.nodes, settings.spares, target));
+  if (!addresses_all_nodes(script, target)) add(why_unsupported_size(settings.nodes, settings.spares, target));
   add(script.has_load ? why_unsupported(settings.workload, target, settings.value_bytes)
                       : why_excluded(settings.workload, target));
   for (const auto& [knob, choice] : settings.knobs) {
@@ -227,6 +238,13 @@ Compiled compile_script(Script script, const Scenario& scenario, const Target& t
 }
 
 }  // namespace
+
+bool addresses_all_nodes(const Script& script, const Target& target) {
+  const auto names_followers = [](const Step& step) {
+    return awaited<Leader>(step) && !awaited<Leader>(step)->followers.empty();
+  };
+  return script.settings.nodes == cluster_size(target, 0) && std::ranges::none_of(script.steps, names_followers);
+}
 
 Compiled compile(const Scenario& scenario, const Target& target) {
   Compiled compiled = compile_script(scenario.script, scenario, target);

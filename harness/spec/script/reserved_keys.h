@@ -14,13 +14,19 @@ inline constexpr std::string_view step_counter_prefix = "scenario-counter.";
 // Written to find out whether the cluster serves, and never read.
 inline constexpr std::string_view probe_key = "ordeal-probe";
 
+// The prefix may follow another one, which places the key in the group under test.
+inline bool has_prefix(std::string_view key, std::string_view prefix) {
+  const std::size_t at = key.find(prefix);
+  return at == 0 || (at != std::string_view::npos && key[at - 1] == '-');
+}
+
 // The name of the check that the key's prefix selects; empty: none.
 inline std::string_view check_of_step_key(std::string_view key) {
-  return key.starts_with(step_register_prefix) ? "linearizable" : key.starts_with(step_counter_prefix) ? "counter" : "";
+  return has_prefix(key, step_register_prefix) ? "linearizable" : has_prefix(key, step_counter_prefix) ? "counter" : "";
 }
 
 inline bool is_reserved_key(std::string_view key) {
-  return key.starts_with(key_marker) || key == probe_key;
+  return has_prefix(key, key_marker) || has_prefix(key, probe_key);
 }
 
 }  // namespace ordeal::harness

@@ -53,4 +53,7 @@ std::string why_skipped(const Step& step, const Target& target);
 // Whether the script waits for progress that the target does not report, so that packets must show it (inference.h).
 bool needs_packet_capture(const Script& script, const Target& target);
 
+// Whether the target has roles, and the script's `nodes` are the whole cluster and not the group under test.
+bool addresses_all_nodes(const Script& script, const Target& target);
+
 }  // namespace ordeal::harness::script

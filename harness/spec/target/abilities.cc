@@ -32,8 +32,11 @@ bool notices(const Target& target) {
 
 bool uses_names(const Target& target) {
   const auto names_one = [](const std::string& text) { return text.find("{host}") != std::string::npos; };
-  return names_one(target.member) || std::ranges::any_of(target.command, names_one) ||
-         std::ranges::any_of(target.words_of_others, names_one) ||
+  const auto in_role = [&](const Role& role) {
+    return std::ranges::any_of(role.command, names_one) || std::ranges::any_of(role.files, names_one, &NodeFile::text);
+  };
+  return names_one(target.member) || std::ranges::any_of(target.roles, in_role) ||
+         std::ranges::any_of(target.command, names_one) || std::ranges::any_of(target.words_of_others, names_one) ||
          std::ranges::any_of(target.files, names_one, &NodeFile::text) ||
          std::ranges::any_of(target.environment, [&](const auto& entry) { return names_one(entry.second); });
 }
@@ -57,6 +60,8 @@ const AbilityRow& row_of(Ability ability) {
       {Ability::names, uses_names, "{host}",
        "make the nodes address each other by host name, such as --peers=${peers:{host}:7100} (see the target "
        "raftd-names)"},
+      {Ability::actions, [](const Target& target) { return !target.actions.empty(); }, "actions",
+       "declare an operation of the system, such as a compaction"},
       {Ability::programs, [](const Target& target) { return !target.programs.empty(); }, "programs",
        "add a pattern for each program, such as sentinel: {matches: ^redis-sentinel}, or remove programs from the "
        "fault to affect the whole node"},
@@ -81,6 +86,35 @@ std::string unknown_program(const nemesis::FaultSpec& fault, const Target& targe
     return "";
   };
   return std::visit(check, fault.what);
+}
+
+// The names of listed groups are known only during the run.
+std::string unknown_role_or_action(const nemesis::FaultSpec& fault, const Target& target) {
+  std::vector<std::string_view> roles, actions;
+  for (const Role& role : target.roles) roles.emplace_back(role.name);
+  for (const auto& [name, action] : target.actions) actions.emplace_back(name);
+  std::string why;
+  const auto require = [&](std::string_view kind, const std::string& name, const std::vector<std::string_view>& known) {
+    if (name.empty() || std::ranges::count(known, name) > 0) return;
+    why = fmt::format("target {} has no {} \"{}\"; {}", target.name, kind, quotable(name),
+                      known.empty() ? "declare it in the target file" : suggestion(name, known));
+  };
+  const auto require_roles = [&](const std::vector<nemesis::Selector>& selectors) {
+    for (const nemesis::Selector& selector : selectors) require("role", target.groups ? "" : selector.group, roles);
+  };
+  std::visit(
+      [&](const auto& spec) {
+        if constexpr (requires { spec.targets.front().group; }) require_roles(spec.targets);
+      },
+      fault.what);
+  if (const auto* partition = std::get_if<nemesis::PartitionSpec>(&fault.what)) {
+    require_roles(partition->isolate);
+    require_roles(partition->against);
+  }
+  if (const auto* action = std::get_if<nemesis::NamedActionSpec>(&fault.what)) {
+    for (const std::string& name : action->names) require("action", name, actions);
+  }
+  return why;
 }
 
 // The declaration that rules the fault out; empty: none. A node that restarts without its vote and its log may break
@@ -128,6 +162,9 @@ std::string why_excluded(const nemesis::FaultSpec& fault, const Target& target) 
 
 std::string why_unsupported_size(int nodes, int spares, const Target& target) {
   if (nodes >= target.nodes.least && nodes + spares <= target.nodes.most) return "";
+  if (!target.roles.empty())
+    return fmt::format("target {} has {} nodes and tests a group of {}, but the run needs a group of {}", target.name,
+                       cluster_size(target, 0), plan_text(target.nodes), nodes + spares);
   return fmt::format("target {} declares `nodes: {}`, but the run needs {}{}", target.name, plan_text(target.nodes),
                      nodes, spares > 0 ? fmt::format(", and {} to add later", spares) : "");
 }
@@ -192,6 +229,7 @@ std::string why_unsupported(const nemesis::FaultSpec& fault, const Target& targe
     return fmt::format("the fault \"{}\" needs {}, which is missing from target {}; {}", demand.whose, row.missing,
                        target.name, row.cure);
   }
+  if (std::string why = unknown_role_or_action(fault, target); !why.empty()) return why;
   const std::string why = unknown_program(fault, target);
   return why.empty() && fault.when ? why_unsupported(*fault.when, target) : why;
 }

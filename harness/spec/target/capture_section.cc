@@ -21,6 +21,7 @@ void require_capture_name(const Entry& entry) {
            fmt::format("invalid name \"{}\"; use letters, digits, - and _", quotable(entry.key)));
   }
   const std::string variable = "${" + entry.key + "}";
+  if (entry.key == "group" || entry.key == "group-size") return;  // a captured value hides these two
   if (std::ranges::count(of_node.names, entry.key) > 0 || with_current_variables(variable) != variable ||
       CaptureNames{"here", "nodes", "peers"}.contains(entry.key)) {
     refuse(entry.place, "capture", fmt::format("{} is a built-in variable; choose another name", variable));
@@ -29,9 +30,17 @@ void require_capture_name(const Entry& entry) {
 
 CaptureNames capture_names(const YamlNode& target) {
   CaptureNames names;
-  const YamlNode* setup = find(target, "setup");
-  if (setup == nullptr) return names;
-  for (const YamlNode& step : setup->items) {
+  std::vector<YamlNode> steps;
+  const auto add_steps = [&](const YamlNode& map, std::string_view key) {
+    if (const YamlNode* list = find(map, key)) steps.insert(steps.end(), list->items.begin(), list->items.end());
+  };
+  add_steps(target, "setup");
+  if (const YamlNode* actions = find(target, "actions")) {
+    for (const Entry& action : actions->entries) {
+      for (const char* key : {"do", "undo"}) add_steps(action.value, key);
+    }
+  }
+  for (const YamlNode& step : steps) {
     const YamlNode* capture = find(step, "capture");
     if (capture == nullptr) continue;
     for (const Entry& entry : capture->entries) {

@@ -51,7 +51,7 @@ void describe_program(Keys& keys, Target& target) {
            {.by_default = "required without `image`", .needed = !target.image});
   keys.add("command", target.command, an_argument_list(R"(["${binary}", "--id=${id}"])"),
            "Command that starts a node, such as `[\"${binary}\", ...]`; no shell is involved",
-           {.by_default = "required without `image`", .needed = !target.image});
+           {.by_default = "required without `image` or `roles`", .needed = !target.image && !keys.has("roles")});
 }
 
 void describe_program(Keys& keys, OtherVersion& other) {

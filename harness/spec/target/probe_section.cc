@@ -11,7 +11,7 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr std::string_view probe_kinds[] = {"http", "tcp", "command", "resp", "grpc"};  // by ProbeSpec::Way
+constexpr std::string_view probe_kinds[] = {"http", "tcp", "command", "resp", "grpc", "adapter"};  // by ProbeSpec::Way
 
 std::string address_of(const Setting& setting, const Allowed& allowed) {
   std::string address = template_of(setting, allowed);
@@ -108,6 +108,7 @@ void describe_probe(Keys& keys, ProbeSpec& probe, std::string_view missing, std:
               : keys.has("command") ? command
               : keys.has("resp")    ? resp
               : keys.has("grpc")    ? grpc
+              : keys.has("adapter") ? adapter
                                     : http;
   const std::string_view chosen = probe_kinds[static_cast<int>(probe.way)];
   const auto add_kind = [&](std::string_view kind, auto& member, const auto& type, std::string_view help) {
@@ -123,6 +124,8 @@ void describe_probe(Keys& keys, ProbeSpec& probe, std::string_view missing, std:
            "Address for a [gRPC call](#grpc); a status other than `OK` fails the probe");
   add_kind("command", probe.command, an_argument_list("[sh, -c, \"...\"]", allowed),
            "Command to run in the node's namespaces, directory and environment; it must exit with status 0");
+  add_kind("adapter", probe.command, an_argument_list("[groups]", allowed),
+           "Arguments of a [probe request](adapter-protocol.md#probes) to the target's adapter");
   if (keys.is_reading() && probe.way == http) probe.request.method = default_method;
   keys.add("method", probe.request.method, an_http_method(), "Method for `http`",
            {.by_default = "`GET` for `ready`, `leader` and `members.list`, otherwise `POST`"});
@@ -194,6 +197,9 @@ void describe_setup_step(Keys& keys, SetupStep& step) {
   keys.reject_key_if(
       step.at_each && step.when == first_ready,
       '"' + at + "\" cannot be combined with first-ready, when only the first node is running; remove it");
+  keys.add("role", step.role, a_string(), "[Role](topology.md#roles) whose nodes run the step",
+           {.by_default = "all nodes"});
+  keys.reject_key_if(step.when == first_ready, "cannot be combined with first-ready, which runs on n1; remove it");
   describe_success(keys, step.question, step.status, step.matches);
   keys.add("within", step.within, a_duration(), "Time allowed for the step; for `each-start`, for one attempt");
 }

@@ -26,12 +26,13 @@ struct RequestTemplate {
 // One of three ways: an HTTP request, whose answer is the body; a TCP connection, whose answer is what comes until the
 // node closes it or is silent for a while; or a command, whose answer is its output if the exit status is 0.
 struct ProbeSpec {
-  enum class Way : std::uint8_t { http, tcp, command, resp, grpc };
+  enum class Way : std::uint8_t { http, tcp, command, resp, grpc, adapter };
   Way way = Way::http;
   RequestTemplate request{.method = "GET", .url = {}};
   std::string address{};               // for tcp: "${ip}:2181"
   std::string send{};                  // for tcp: what is sent at once; empty: being connected is answer enough
   std::vector<std::string> command{};  // runs in the node's namespaces and folder, with its environment
+  // An adapter receives `command` in a request of its own.
   // RESP sends `command` to `address`. gRPC sends `request.body` to the method `request.url` at `address`.
   std::string proto{};  // for grpc: the file that defines the service; empty: ask the server by reflection
   bool operator==(const ProbeSpec&) const = default;
@@ -92,6 +93,7 @@ struct SetupStep {
   std::chrono::nanoseconds within = std::chrono::seconds(10);
   std::vector<Capture> captures{};
   bool skips_first = false;  // with `at_each`: not at the server with the number 1
+  std::string role{};        // limits the step to the nodes of this role
   bool operator==(const SetupStep&) const = default;
 };
 

@@ -18,8 +18,9 @@ void describe_line_rule(Keys& keys, RaftLineRule& rule) {
   if (keys.add("matches", rule.pattern, a_pattern(), "Regular expression whose named groups are the event's fields",
                {.required = true})) {
     const auto groups = RE2(rule.pattern).NamedCapturingGroups();
-    const std::vector<std::string_view> fields{"term", "index", "count",  "last_index", "last_term", "leader_term",
-                                               "for",  "by",    "voters", "old_voters", "id",        "hash"};
+    const std::vector<std::string_view> fields{"term",        "index", "count", "last_index", "last_term",
+                                               "leader_term", "for",   "by",    "voters",     "old_voters",
+                                               "id",          "hash",  "group"};
     for (const auto& [group, number] : groups) {
       keys.reject_key_if(std::ranges::count(fields, group) == 0,
                          fmt::format("no event has the field {}; {}", group, suggestion(group, fields)));

@@ -29,20 +29,6 @@ void describe_alarm(Keys& keys, Target& target) {
     target.log_alarm_patterns.push_back(text);
 }
 
-std::map<std::string, std::string> read_environment(const Setting& setting) {
-  std::map<std::string, std::string> environment;
-  for (const Entry& entry : entries_of(setting, "specify names and values, such as GOMAXPROCS: \"2\"")) {
-    if (entry.key.empty() || entry.key.find('=') != std::string::npos) {
-      refuse(
-          entry.place, setting.path,
-          fmt::format("invalid environment variable name \"{}\"; use a name such as JAVA_HOME", quotable(entry.key)));
-    }
-    const Setting value = setting_of(setting, entry);
-    environment[entry.key] = is_the_word(value, "") ? "" : template_of(value, of_node);
-  }
-  return environment;
-}
-
 void describe_node_program(Keys& keys, NodeProgram& program) {
   keys.add("matches", program.matches, a_pattern(),
            "Regular expression that matches the program's command line, such as `^redis-sentinel`", {.required = true});
@@ -85,18 +71,6 @@ void describe_node_file(Keys& keys, NodeFile& file) {
   if (keys.is_bare() && is_the_word(keys.map(), "")) return;
   keys.add("text", file.text, a_template(), "File's contents", {.required = true, .shorthand = true});
   keys.add("each-start", file.each_start, a_boolean(), "Write the file before every start, not only the first");
-}
-
-void describe_files(Keys& keys, std::vector<NodeFile>& files) {
-  const auto file = a_section<NodeFile>(describe_node_file);
-  Shape by_path = map_shape(file);
-  by_path.has_template_keys = true;
-  const Given map = keys.add("files", by_path, "[Files](#files) to write before a node starts");
-  if (!map) return;
-  for (const Entry& entry : entries_of(*map, R"(specify paths and contents, such as "${data}/myid": "${id}")")) {
-    const Setting value{entry.value, map->path + "." + quotable(entry.key)};
-    files.emplace_back(file.read(value)).path = node_file_path_of(entry, value.path);
-  }
 }
 
 void describe_version(Keys& keys, VersionProbe& version) {
@@ -338,9 +312,37 @@ void describe_target(Keys& keys, Target& target) {
   keys.add("build", target.build, a_template(of_no_node), "File or directory that [identifies the build](#build)",
            {.by_default = "derived from `command`"});
   describe_limits(keys, target);
+  describe_topology(keys, target);
+  describe_actions(keys, target);
 }
 
 }  // namespace
+
+std::map<std::string, std::string> read_environment(const Setting& setting) {
+  std::map<std::string, std::string> environment;
+  for (const Entry& entry : entries_of(setting, "specify names and values, such as GOMAXPROCS: \"2\"")) {
+    if (entry.key.empty() || entry.key.find('=') != std::string::npos) {
+      refuse(
+          entry.place, setting.path,
+          fmt::format("invalid environment variable name \"{}\"; use a name such as JAVA_HOME", quotable(entry.key)));
+    }
+    const Setting value = setting_of(setting, entry);
+    environment[entry.key] = is_the_word(value, "") ? "" : template_of(value, of_node);
+  }
+  return environment;
+}
+
+void describe_files(Keys& keys, std::vector<NodeFile>& files) {
+  const auto file = a_section<NodeFile>(describe_node_file);
+  Shape by_path = map_shape(file);
+  by_path.has_template_keys = true;
+  const Given map = keys.add("files", by_path, "[Files](target.md#files) to write before a node starts");
+  if (!map) return;
+  for (const Entry& entry : entries_of(*map, R"(specify paths and contents, such as "${data}/myid": "${id}")")) {
+    const Setting value{entry.value, map->path + "." + quotable(entry.key)};
+    files.emplace_back(file.read(value)).path = node_file_path_of(entry, value.path);
+  }
+}
 
 const Shape& target_shape() {
   static const Shape shape = Keys::expand(a_section<Target>(describe_target));

@@ -18,6 +18,7 @@
 #include "harness/spec/target/client_spec.h"
 #include "harness/spec/target/probe_spec.h"
 #include "harness/spec/target/raft_events_spec.h"
+#include "harness/spec/target/roles.h"
 #include "harness/spec/target/target_variables.h"
 #include "nemesis/plan/corruptible_files.h"
 #include "nemesis/plan/schedule.h"
@@ -106,7 +107,7 @@ struct StatusReading {
 
 // One of the programs of which a node consists, if there are several.
 struct NodeProgram {
-  std::string matches;      // a regular expression (RE2) for the command lines of its processes
+  std::string matches;      // a regular expression (RE2) for their command lines; empty: the program is a role
   bool supervised = false;  // something in the node starts it again when it was killed
   bool operator==(const NodeProgram&) const = default;
 };
@@ -198,6 +199,10 @@ struct Target {
   bool private_home = false;  // the nodes' changes to the home and temporary directories last for one run
   // Texts that a node may write once one of its files was damaged, even if they are alarms.
   std::vector<std::string> refusals;
+  std::vector<Role> roles{};  // empty: all nodes are alike, and form one group
+  std::optional<GroupsSpec> groups{};
+  std::string group{};  // the name of the group under test; empty: there are no roles, or the seed chooses it
+  std::map<std::string, ActionSpec> actions{};
   bool operator==(const Target&) const = default;
 };
 
@@ -208,6 +213,7 @@ const Shape& target_shape();  // the keys of a target file (shape.h)
 Target parse_target(std::string_view yaml, const std::string& file);
 Target parse_target(const YamlNode& document);  // with current names (aliases.h)
 
+// `name` may end in @GROUP, which sets the key `group`.
 // `name` is a path if it contains a slash or ends in .yaml. Otherwise it is a file of configs/targets/, first in the
 // working directory, then beside the program's source or installation (`config_directory`).
 std::filesystem::path find_target(const std::string& name, const std::filesystem::path& config_directory);

@@ -51,6 +51,19 @@ std::optional<YamlNode> taken(YamlNode& map, std::string_view key) {
   return value;
 }
 
+// "nats@S1" -> "nats", "S1". A file whose name contains @ is still found.
+std::pair<std::string, std::string> target_and_group(const std::string& name, const fs::path& config_directory) {
+  const std::size_t at = name.find_last_of("@/");
+  const auto exists = [](const fs::path& path) {
+    std::error_code ignored;
+    return fs::exists(path, ignored);
+  };
+  if (at == std::string::npos || name[at] != '@' || exists(name) || exists("configs/targets/" + name + ".yaml") ||
+      exists(config_directory / "targets" / (name + ".yaml")))
+    return {name, ""};
+  return {name.substr(0, at), name.substr(at + 1)};
+}
+
 struct Document {
   YamlNode root;
   std::string text;       // of the file itself
@@ -99,13 +112,20 @@ Document read_document(const std::string& name, const fs::path& config_directory
     document.composed = true;
   }
   if (const auto base = taken(document.root, "extends")) extend(document, *base, file, config_directory, bases);
+  if (const std::string group = target_and_group(name, config_directory).second; !group.empty()) {
+    taken(document.root, "group");
+    document.root.entries.push_back(
+        {"group", {name}, {.kind = YamlNode::Kind::scalar, .place = {name}, .text = group, .quoted = true}});
+    document.composed = true;
+  }
   return document;
 }
 
 }  // namespace
 
 fs::path find_target(const std::string& name, const fs::path& config_directory) {
-  return find_named_file(name, {fs::path("configs") / "targets", config_directory / "targets"}, "target");
+  return find_named_file(target_and_group(name, config_directory).first,
+                         {fs::path("configs") / "targets", config_directory / "targets"}, "target");
 }
 
 TargetFile load_target_file(const std::string& name, const fs::path& config_directory) {

@@ -20,6 +20,7 @@ ValueType<std::string> a_node_pattern();        // a regular expression with the
 ValueType<std::string> an_http_method();
 ValueType<std::string> a_grpc_method();  // as a path: "/kv.Store/Get"
 ValueType<std::string> a_url_path();
+ValueType<std::string> a_role_name(const Target& target);
 ValueType<ResponseField> a_response_field();
 ValueType<std::vector<ResponseRule>> a_rule_list(Protocol protocol, const std::vector<std::string_view>& outcomes);
 ValueType<ClientTemplates> a_client_section(Protocol protocol);
@@ -38,12 +39,17 @@ void describe_status(Keys& keys, Target& target);  // after `leader`
 
 void describe_raft_events(Keys& keys, RaftEventsSpec& events);
 
+std::map<std::string, std::string> read_environment(const Setting& setting);
+void describe_files(Keys& keys, std::vector<NodeFile>& files);
+
 // Groups of top-level keys.
 void describe_program(Keys& keys, Target& target);       // image, binary, command
 void describe_program(Keys& keys, OtherVersion& other);  // these keys in `upgrade`; `other` has the target's image
 void describe_access(Keys& keys, Target& target);        // after `client`
 void describe_ports(Keys& keys, Target& target);         // after `member`; also rejects an undeclared ${port.NAME}
 void describe_limits(Keys& keys, Target& target);        // after `client` and the timeouts
+void describe_topology(Keys& keys, Target& target);      // after all keys that roles and groups replace
+void describe_actions(Keys& keys, Target& target);       // after `roles`
 
 // For a target that generates no certificates: rejects ${tls.ca}, ${tls.cert} and ${tls.key}.
 void reject_tls_variables(const YamlNode& node);

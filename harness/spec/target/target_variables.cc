@@ -16,14 +16,15 @@
 
 namespace ordeal::harness {
 
-const Allowed of_node{{"node", "id", "ip", "host", "data", "node-dir", "members", "binary", "first.node", "first.ip",
-                       "index", "node-count", "tls.ca", "tls.cert", "tls.key", "nodes:...", "peers:..."},
-                      true};
+const Allowed of_node{
+    {"node", "id", "ip", "host", "data", "node-dir", "members", "binary", "first.node", "first.ip", "index",
+     "node-count", "group", "group-size", "tls.ca", "tls.cert", "tls.key", "nodes:...", "peers:..."},
+    true};
 const Allowed of_no_node{{}, false};
 const Allowed of_node_and_member{
-    {"node",       "id",         "ip",       "host",        "data",      "node-dir",  "members",
-     "binary",     "first.node", "first.ip", "member.node", "member.id", "member.ip", "index",
-     "node-count", "tls.ca",     "tls.cert", "tls.key",     "nodes:...", "peers:..."},
+    {"node",       "id",       "ip",          "host",      "data",      "node-dir", "members",    "binary",
+     "first.node", "first.ip", "member.node", "member.id", "member.ip", "index",    "node-count", "group",
+     "group-size", "tls.ca",   "tls.cert",    "tls.key",   "nodes:...", "peers:..."},
     true};
 const Allowed of_member_template{{"node", "id", "ip", "host", "data", "binary", "index"}, false};
 
@@ -36,6 +37,7 @@ struct NodeList {
   bool splits_format = false;  // at its spaces, into several arguments per node
   std::string_view separator = ",";
   std::string_view format;
+  std::string role;  // empty: all nodes
 };
 
 std::optional<NodeList> node_list_in(std::string_view name) {
@@ -46,9 +48,13 @@ std::optional<NodeList> node_list_in(std::string_view name) {
   list.format = name.substr(colon + 1);
   for (const std::string_view who : {"nodes", "peers"}) {
     list.others_only = who == "peers";
-    if (head == who) return list;
     if (!head.starts_with(who)) continue;
-    const std::string_view how = head.substr(who.size());
+    std::string_view how = head.substr(who.size());
+    if (how.starts_with('@')) {
+      list.role = how.substr(0, how.find(' ')).substr(1);
+      how.remove_prefix(list.role.size() + 1);
+    }
+    if (how.empty()) return list;
     list.splits_format = how == " split";
     list.as_words = how == " args" || list.splits_format;
     list.separator = how == " lines" ? "\n" : " ";
@@ -142,6 +148,7 @@ std::vector<std::string> texts_of(const NodeList& list, const NodeVariables& var
         formats, list.format, [](char c) { return c == ' '; }, boost::token_compress_on);
   for (const MemberVariables& member : variables.cluster) {
     if (list.others_only && member.node == variables.node) continue;
+    if (!list.role.empty() && std::ranges::count(variables.roles.at(list.role), member.node) == 0) continue;
     for (const std::string& format : formats) texts.push_back(text_for(format, member, variables));
   }
   return texts;
@@ -212,6 +219,8 @@ std::string substitute(std::string_view text, const NodeVariables& variables, co
     if (name == "node-count") return std::to_string(variables.cluster.size());
     if (name.starts_with("tls.")) return tls_path(name, variables);
     if (name.starts_with(captured_prefix)) return find_captured(name, variables).value_or("");
+    if (name == "group") return variables.group;
+    if (name == "group-size") return std::to_string(variables.group_size);
     if (name == "members") return variables.members;
     if (name == "member.node") return member.node;
     if (name == "member.id") return member.id;

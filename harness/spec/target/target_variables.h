@@ -12,6 +12,8 @@
 //                                              consists only of an `args` variable becomes several words
 //   ${peers split:--peer {ip}}, ${nodes ;:...} like `args`, but also split at spaces; with this punctuation mark
 //   between
+//   ${nodes@ROLE:...}, ${peers@ROLE args:...}  only the nodes of this role
+//   ${group}, ${group-size}                    the group under test, and the size of the groups in this run
 //   ${index}, {index}                          the node's number minus one
 //   ${members}                                 ${nodes:...} with the target's `member` as its format
 //   ${member.node}, ${member.id}, ${member.ip} those of the member that a request is about; its number is the one that
@@ -58,6 +60,9 @@ struct NodeVariables {
   // Looks up a captured value by its name without the prefix. May be empty.
   std::function<std::optional<std::string>(const std::string&)> captured{};
   std::map<std::string, std::map<std::string, std::uint16_t>> ports{};  // loopback ports, by node and name
+  std::map<std::string, std::vector<std::string>> roles{};              // their nodes
+  std::string group{};
+  int group_size = 0;
 };
 
 // The variables that a template may use.

@@ -63,7 +63,9 @@ std::vector<FaultTest> fault_tests(const Target& target, int nodes, NodeChoice v
   for (const std::string& program : names_of_programs(target)) {
     tests.push_back({.name = "kill",
                      .kind = {.what = nemesis::KillSpec()},
-                     .fault = nemesis::Kill{{.target = NodeChoice::one}, program},
+                     .fault = nemesis::Kill{{.target = NodeChoice::one,
+                                             .group = find_role(target, program) != nullptr ? program : ""},
+                                            program},
                      .without_effect = fmt::format("no process was found; see `programs.{}.matches`", program)});
   }
   tests.push_back({.name = "stop",
@@ -174,7 +176,7 @@ class FaultTester {
   std::optional<RecoveryFailure> await_every_node() {
     AskOptions ask{
         .endpoints = {}, .client = client_.spec(), .timeout = check_request_timeout, .first_process = next_process_};
-    for (const nemesis::Node& node : cluster_.nodes()) ask.endpoints.push_back({node, cluster_.endpoint(node)});
+    for (const nemesis::Node& node : cluster_.serving_nodes()) ask.endpoints.push_back({node, cluster_.endpoint(node)});
     const RecoveryReport report = await_recovery_of(cluster_, ask, read_, client_.service_timeout(), recorder_);
     next_process_ = report.next_process;
     for (const NodeRecovery& node : report.nodes) {

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 #include <thread>
 
+#include "harness/cluster/groups/group_list.h"
 #include "harness/cluster/leader/leader_tracker.h"
 #include "harness/cluster/nodes/node_description.h"
 #include "harness/cluster/probes/reported_status.h"
@@ -51,7 +52,7 @@ TargetTestResult check_leader_probe(const Target& target, NodeProcesses& cluster
   TargetTestResult result{TestStatus::failed, "leader",
                           fmt::format("no node reported itself as the leader within {:g} s",
                                       std::chrono::duration<double>(timeout).count())};
-  for (const nemesis::Node& node : cluster.nodes()) {
+  for (const nemesis::Node& node : cluster.members()) {
     result.requests.push_back(send_traced(cluster.question(node, target.leader->question)));
   }
   return result;
@@ -59,11 +60,14 @@ TargetTestResult check_leader_probe(const Target& target, NodeProcesses& cluster
 
 TargetTestResult check_status_probe(const Target& target, NodeProcesses& cluster) {
   if (target.status_path.empty()) return undefined_probe("status");
-  const nemesis::Node node = cluster.nodes().front();
+  const nemesis::Node node = cluster.members().front();
   const NodeProbes probes = cluster.probes_of(node);
   const NodeProbe& probe = probes.requests.at(ProbeKind::status);
   const ProbeResponse response = ask_and_wait(probe, check_request_timeout);
-  const boost::json::object status = parse_status(probes.reading, response.body).value_or(boost::json::object());
+  const boost::json::object status =
+      parse_status(probes.reading,
+                   probes.listed_group.empty() ? response.body : entry_of_group(response.body, probes.listed_group))
+          .value_or(boost::json::object());
   std::vector<std::string> missing;
   for (const char* field : {"role", "term", "commit_index", "applied_index", "last_log_index", "state_hash"}) {
     if (reports(target, field) && !status.contains(field)) missing.emplace_back(field);
@@ -75,6 +79,41 @@ TargetTestResult check_status_probe(const Target& target, NodeProcesses& cluster
           "status",
           fmt::format("{} does not report {}", node, fmt::join(missing, ", ")),
           {traced_probe(probe.question, response)}};
+}
+
+TargetTestResult check_groups(const Target& target, NodeProcesses& cluster) {
+  const auto lacks_leader = [&](const auto& group) {
+    const Role* role = find_role(target, group.first);
+    return !group.second.leader && (role == nullptr || role->leader);
+  };
+  auto groups = cluster.groups();
+  for (const auto deadline = std::chrono::steady_clock::now() + target.elects_within;
+       std::ranges::any_of(groups, lacks_leader); groups = cluster.groups()) {
+    if (std::chrono::steady_clock::now() > deadline)
+      return {TestStatus::failed, "groups",
+              "no node reported its own name as the leader of " + std::ranges::find_if(groups, lacks_leader)->first};
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+  std::vector<std::string> texts;
+  texts.reserve(groups.size());
+  for (const auto& [name, group] : groups)
+    texts.push_back(fmt::format("{} on {}{}", name, fmt::join(group.members, " "),
+                                group.leader ? ", led by " + *group.leader : ""));
+  return {TestStatus::passed, "groups", printable(fmt::to_string(fmt::join(texts, "; ")), 600)};
+}
+
+// An action without effect is no failure, because a young cluster may have nothing to compact or split.
+TargetTestResult check_action(const Target& target, NodeProcesses& cluster, const std::string& name) {
+  const std::string& role = target.actions.at(name).role;
+  const nemesis::GroupView group =
+      role.empty() ? nemesis::GroupView{cluster.members(), cluster.leader()} : cluster.groups().at(role);
+  const nemesis::Node node = group.leader.value_or(group.members.front());
+  TargetControl control(target, cluster);
+  const nemesis::Reply done = control.perform(name, node), undone = control.undo(name, node);
+  if (!undone.accepted)
+    return {TestStatus::failed, "action", fmt::format("{} at {} was not undone: {}", name, node, undone.said)};
+  return {done.accepted ? TestStatus::passed : TestStatus::skipped, "action",
+          fmt::format("{} at {}{}: {}", name, node, done.accepted ? "" : " had no effect", done.said)};
 }
 
 TargetTestResult check_member_list(const Target& target, NodeProcesses& cluster) {

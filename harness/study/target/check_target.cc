@@ -14,6 +14,7 @@
 #include "harness/record/redaction/secrets.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/before_start.h"
+#include "harness/run/load/run_adapter.h"
 #include "harness/run/process/guarded_sandbox.h"
 #include "harness/spec/plan/plan.h"
 #include "harness/spec/target/abilities.h"
@@ -95,13 +96,13 @@ void print_fault_support(const Target& target, const UnavailableMechanisms& unav
 
 // Runs inside the sandbox.
 void check_cluster(const TargetCheck& check, const UnavailableMechanisms& unavailable, const ReportTest& report) {
-  const Target& target = check.target;
+  const Target target = with_running_adapter(check.target, RunDirectory(check.folder));
   const auto elapsed = [start = steady_clock::now()] { return steady_clock::now() - start; };
   Network network(check.nodes, loopback_ports(target.loopback, check.nodes));
   NodeProcesses cluster(target, network.nodes(), check.binary, check.folder, elapsed, {}, 0,
                         check.faults && !unavailable.contains(nemesis::Mechanism::disks));
   if (check.faults && !unavailable.contains(nemesis::Mechanism::clocks)) cluster.control_clocks();
-  ClusterClient client(target, cluster, check.folder);
+  ClusterClient client(target, cluster);
   if (const ClientSpec& spec = client.spec(); spec.kind == ClientKind::adapter) {
     report(
         {TestStatus::passed, "adapter",
@@ -116,12 +117,16 @@ void check_cluster(const TargetCheck& check, const UnavailableMechanisms& unavai
   if (target.leader) report(check_leader_probe(target, cluster));
   const TracedOutcome service = client.await_service();
   if (!target.leader && service.ok()) report(check_leader_probe(target, cluster));
+  if (!target.roles.empty()) report(check_groups(target, cluster));
   report(check_status_probe(target, cluster));
   report(check_member_list(target, cluster));
 
   FaultObservations seen;
   if (service.ok()) {
-    check_operations(target, cluster.nodes(), client, report);
+    check_operations(target, cluster.serving_nodes(), client, report);
+    for (const auto& [name, action] : target.actions) {
+      if (check.faults) report(check_action(target, cluster, name));
+    }
     if (check.faults && check.nodes > 2) {
       seen = check_faults({target, cluster, client, unavailable, check.folder / "history.jsonl"}, report);
     }

@@ -19,19 +19,13 @@
 
 namespace ordeal::harness {
 
-ClusterClient::ClusterClient(const Target& target, NodeProcesses& cluster, const std::filesystem::path& directory)
+ClusterClient::ClusterClient(const Target& target, NodeProcesses& cluster)
     : cluster_(cluster),
       spec_(target.client),
       service_timeout_(std::max({Plan().recovery_within, target.elects_within, target.ready_within})),
-      served_last_(cluster.nodes().front()) {
+      served_last_(cluster.serving_nodes().front()) {
   spec_.guide = cluster.guide();
   spec_.access = cluster.access();
-  if (spec_.kind != ClientKind::adapter) return;
-  spec_.running = std::make_shared<Adapter>(adapter_spec_of(target, RunDirectory(directory)));
-  AdapterAbilities abilities = spec_.running->start();
-  spec_.operations = std::move(abilities.operations);
-  spec_.reads = std::move(abilities.reads);
-  spec_.declares_padding = abilities.padding;
 }
 
 ClientOptions ClusterClient::options_at(const nemesis::Node& node) const {
@@ -49,7 +43,7 @@ TracedOutcome ClusterClient::perform_anywhere(const workloads::Operation& operat
   while (true) {
     TracedOutcome outcome;
     std::vector<TracedRequest> round;
-    for (const nemesis::Node& node : cluster_.nodes()) {
+    for (const nemesis::Node& node : cluster_.serving_nodes()) {
       outcome = perform_once(options_at(node), operation, check_request_timeout);
       if (outcome.ok()) {
         served_last_ = node;

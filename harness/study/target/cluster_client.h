@@ -15,8 +15,8 @@ inline constexpr std::chrono::seconds check_request_timeout{2};
 
 class ClusterClient {
  public:
-  // Starts the adapter, if the target needs one, with its log in `directory`. Throws AdapterError.
-  ClusterClient(const Target& target, NodeProcesses& cluster, const std::filesystem::path& directory);
+  // The target's adapter, if it has one, must be running.
+  ClusterClient(const Target& target, NodeProcesses& cluster);
 
   const ClientSpec& spec() const { return spec_; }
   ClientOptions options_at(const nemesis::Node& node) const;

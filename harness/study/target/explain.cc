@@ -53,7 +53,17 @@ std::string start_text(const Target& target) {
   if (!target.words_of_others.empty())
     text += line("", fmt::format("extra arguments of the other nodes: {}", fmt::join(target.words_of_others, " ")));
   for (const auto& [name, value] : target.environment) text += line("environment", fmt::format("{}={}", name, value));
+  for (const Role& role : target.roles) {
+    text +=
+        line("role", fmt::format("{} on {}{}{}{}", role.name, fmt::join(role.nodes, ", "), role.votes ? "; votes" : "",
+                                 role.stores ? "; stores data" : "", role.serves ? "; serves clients" : ""));
+    if (!role.command.empty()) text += line("", fmt::to_string(fmt::join(role.command, " ")));
+  }
+  if (target.groups) text += line("groups", "listed by " + as_said(target.groups->list));
+  if (!target.roles.empty())
+    text += line("under test", target.group.empty() ? "a listed group, which the seed chooses" : target.group);
   for (const auto& [name, program] : target.programs) {
+    if (program.matches.empty()) continue;
     text += line("program", fmt::format("{}: processes that match {}; if killed separately, {}", name, program.matches,
                                         program.supervised ? "the node's own supervisor restarts it"
                                                            : "ordeal restarts the whole node"));
@@ -94,6 +104,8 @@ std::string faults_text(const Target& target) {
                                          : "not defined; the `membership` fault is unavailable");
   text += line("transfer", target.transfer ? as_said(target.transfer->question)
                                            : "not defined; the `transfer` fault is unavailable");
+  for (const auto& [name, action] : target.actions)
+    text += line("action", fmt::format("{}: {}", name, as_said(action.steps.back().question)));
   text += line("upgrade", upgrade_text(target));
   for (const auto& [knob, choices] : target.knobs) {
     std::vector<std::string> names;

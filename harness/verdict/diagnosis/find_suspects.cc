@@ -10,6 +10,7 @@
 #include "harness/record/history/history_source.h"
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/verdict/diagnosis/failing_group.h"
 #include "harness/verdict/diagnosis/guesses.h"
 #include "harness/verdict/diagnosis/replica_facts.h"
 #include "harness/verdict/diagnosis/stale_read.h"
@@ -28,7 +29,7 @@ class Diagnosis {
       : results_(results),
         digest_(digest),
         around_{.faults = digest.faults(),
-                .leaders = digest.leaders(),
+                .leaders = is_elsewhere_ ? no_leaders_ : digest.leaders(),
                 .exits = results.exits,
                 .snapshots = digest.snapshots()},
 
@@ -49,7 +50,7 @@ class Diagnosis {
     }
     for (const std::string& sentence : experiment_sentences(experiments)) lines.push_back("Experiment: " + sentence);
     std::vector<Guess> guesses;
-    if (!results_.broken_rule) guesses = guess_causes(gather_facts(history, inquiry), experiments);
+    if (!results_.broken_rule && !is_elsewhere_) guesses = guess_causes(gather_facts(history, inquiry), experiments);
     for (std::size_t rank = 0; rank < guesses.size(); ++rank) {
       if (rank < 2) lines.push_back((rank == 0 ? "Guess: " : "Guess: Or else: ") + cause_text(guesses[rank].cause));
       if (!guesses[rank].observation.empty()) lines.push_back("Observed: " + guesses[rank].observation);
@@ -128,6 +129,8 @@ class Diagnosis {
   const Results& results_;
   const HistoryDigest& digest_;
   const std::string symptom_ = symptom_of(results_);
+  const bool is_elsewhere_ = may_concern_other_group(results_, digest_);
+  const std::vector<Leadership> no_leaders_;
   const Surroundings around_;
   const checker::Witness* witness_ = nullptr;
   checker::StatusCheck status_;  // even if the plan does not enable it

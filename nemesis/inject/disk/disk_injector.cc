@@ -35,7 +35,6 @@
 #include "nemesis/inject/findings.h"
 #include "nemesis/inject/injectors.h"
 #include "nemesis/plan/draw.h"
-#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -182,7 +181,7 @@ Nodes DiskInjector::corrupt_files(std::uint64_t id, const CorruptFile& fault, co
   }
   const std::size_t damaged = damaged_nodes();
   findings.count("damaged_nodes", static_cast<std::int64_t>(damaged));
-  if (damaged > VotingGroup::of_cluster(cluster_.nodes()).tolerated_failures()) findings.count("majority_damaged", 1);
+  if (damaged > most_damaged(cluster_, nullptr)) findings.count("majority_damaged", 1);
   return nodes;
 }
 

@@ -32,6 +32,8 @@ const Words<PartitionKind>& words(PartitionKind) {
 
 std::string Partition::text() const {
   std::string text = fmt::format("{} {}", name, name_of(kind));
+  if (isolate)
+    text = fmt::format("{} {}{}", name, to_string(*isolate), against ? " against " + to_string(*against) : "");
   if (graph) text += fmt::format(" {}", *graph);
   return scope == Scope::nodes ? text : fmt::format("{} {}", text, name_of(scope));
 }
@@ -48,6 +50,11 @@ std::optional<Mistake> Partition::mistake() const {
 // The kind `graph` stands for as many choices as there are graphs.
 std::vector<Partition> PartitionSpec::choices() const {
   std::vector<Partition> partitions;
+  for (const Selector& side : isolate) {
+    if (against.empty()) partitions.push_back({.scope = scope, .isolate = side});
+    for (const Selector& other : against) partitions.push_back({.scope = scope, .isolate = side, .against = other});
+  }
+  if (!partitions.empty()) return partitions;
   for (const PartitionKind kind : kinds) {
     if (kind != PartitionKind::graph || graphs.empty()) {
       partitions.push_back({kind, scope});
@@ -69,6 +76,8 @@ bool PartitionSpec::fit(const ClusterView& view) {
 }
 
 std::optional<Mistake> PartitionSpec::mistake(const RunSize& size) const {
+  if (!against.empty() && isolate.empty())
+    return Mistake{.setting = "against", .what = "requires isolate; specify the nodes to cut off"};
   const auto nodes = static_cast<std::size_t>(size.nodes);
   const bool asked = std::ranges::find(kinds, PartitionKind::graph) != kinds.end();
   if (!graphs.empty() && !asked) {

@@ -37,6 +37,7 @@ struct Partition {
   PartitionKind kind = PartitionKind::halves;
   Scope scope = Scope::nodes;
   std::optional<std::uint64_t> graph = std::nullopt;  // for PartitionKind::graph; nullopt: any graph
+  std::optional<Selector> isolate = std::nullopt, against = std::nullopt;  // the two sides, instead of a kind
   bool operator==(const Partition&) const = default;
 
   std::string text() const;
@@ -52,6 +53,7 @@ struct PartitionSpec {
   // For PartitionKind::graph: each number is a choice of its own, like a kind. Empty: all graphs (listed by fit()), if
   // there are few enough nodes.
   std::vector<std::uint64_t> graphs{};
+  std::vector<Selector> isolate{}, against{};
   bool operator==(const PartitionSpec&) const = default;
 
   static void describe(auto& settings) {
@@ -69,6 +71,16 @@ struct PartitionSpec {
          .most = (std::int64_t{1} << 42) - 1,  // the graphs of seven nodes
          .thinned_out = false},
         &PartitionSpec::graphs, &Partition::graph);
+    settings.choice({.name = "isolate",
+                     .noun = "target",
+                     .example = "[all@gateway]",
+                     .help = "Nodes to cut off, instead of a kind of partition"},
+                    &PartitionSpec::isolate, &Partition::isolate);
+    settings.choice({.name = "against",
+                     .noun = "target",
+                     .example = "[all@store]",
+                     .help = "With `isolate`: nodes on the other side; if omitted, all others"},
+                    &PartitionSpec::against, &Partition::against);
     settings.same({.name = "scope", .help = "Traffic to drop", .often_unsaid = true}, &PartitionSpec::scope,
                   &Partition::scope);
   }

@@ -5,7 +5,7 @@
 namespace ordeal::nemesis {
 
 Aim Transfer::aim(const ClusterView& view, std::uint64_t draw) const {
-  return {.nodes = successor(view, draw)};
+  return {.nodes = successor(view.under_test(), draw)};
 }
 
 }  // namespace ordeal::nemesis

@@ -102,6 +102,24 @@ void Generator::maybe_change_clocks(const Names& nodes) {
   degradations_.push_back(inject(change, nodes));
 }
 
+// The other steps name only members of the group under test. This fault lasts until the end of the episode.
+void Generator::fail_other_role() {
+  using enum nemesis::NodeChoice;
+  std::vector<Role> others = target_.roles;
+  std::erase_if(others, [this](const Role& role) { return role.name == target_.group; });
+  if (others.empty()) return;
+  const Role& role = random_.one_of(others);
+  const nemesis::Selector nodes{
+      random_.one_of(std::array{one, one, role.leader ? leader : majority, all}), {}, role.name};
+  const auto program = target_.programs.contains(role.name) ? std::optional(role.name) : std::nullopt;
+  const Failure failure = random_.one_of(profile_.failures);
+  nemesis::Fault fault = nemesis::Partition{.isolate = nodes};
+  if (failure == Failure::pause) fault = nemesis::Pause{nodes, program};
+  if (failure == Failure::kill) fault = nemesis::Kill{nodes, program};
+  if (failure == Failure::power_failure && role.stores) fault = nemesis::PowerFailure{.selector = nodes};
+  degradations_.push_back(inject(fault, Names()));
+}
+
 void Generator::heal_everything() {
   Heal all;
   for (const Heal& fault : std::exchange(degradations_, {})) all.names = joined(all.names, fault.names);

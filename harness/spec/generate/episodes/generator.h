@@ -67,6 +67,7 @@ class Generator : Builder {
   void perform(Activity activity);
   void replicate(Activity activity);
   void elect();
+  void run_action();
   void transfer_leadership();
   void recover();
   void run(const Interruptible& work);
@@ -77,6 +78,7 @@ class Generator : Builder {
 
   void enter(PreparedState state);
   void perform_once(Activity activity);
+  void run_each_action();
 
   // Themes (themes.cc, alternating_majorities.cc)
 
@@ -105,6 +107,7 @@ class Generator : Builder {
   void degrade(const std::string& subject);
   script::Links links_around(const std::string& subject);
   void maybe_change_clocks(const Names& nodes);
+  void fail_other_role();
   void heal_everything();
   void corrupt_bare_majority();
 

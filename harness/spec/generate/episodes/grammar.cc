@@ -20,6 +20,7 @@ bool is_sync(nemesis::EventKind kind) {
 
 void Generator::episode(Activity first) {
   prepare(first);
+  if (!target_.roles.empty() && !one_in(3)) fail_other_role();
   perform(first);
   for (std::uint64_t left = random_.below(4); left > 0; --left) perform(next_activity());
   verify();
@@ -142,6 +143,8 @@ void Generator::perform(Activity activity) {
       return replicate(activity);
     case Activity::election:
       return elect();
+    case Activity::action:
+      return run_action();
     case Activity::leadership_transfer:
       return transfer_leadership();
     case Activity::membership_change:
@@ -205,6 +208,18 @@ void Generator::elect() {
     provoke_stale_reads({old}, leader_);
   };
   run({Activity::election, subject, [] {}, ask_both_leaders});
+}
+
+void Generator::run_action() {
+  const std::string subject = pick(present());
+  const auto& chosen =
+      *std::next(target_.actions.begin(), static_cast<std::ptrdiff_t>(random_.below(target_.actions.size())));
+  const auto start = [&] {
+    send(leader_, Op::write, fresh_key());
+    degradations_.push_back(
+        inject(nemesis::NamedAction{{}, chosen.first}, chosen.second.role.empty() ? Names{subject} : Names()));
+  };
+  run({Activity::action, subject, start, [&] { provoke_stale_reads({subject}, leader_); }});
 }
 
 // The successor may be absent, and it may be the node that has just led.
@@ -279,7 +294,8 @@ std::optional<nemesis::Trigger> Generator::interruption_point(const Interruptibl
   using enum Activity;
   const bool writes = work.activity == replication || work.activity == snapshot_save;
   const bool moves_data = work.bytes > large_transfer;
-  const bool replaces_files = work.activity == snapshot_save || work.activity == snapshot_transfer;
+  const bool replaces_files =
+      work.activity == snapshot_save || work.activity == action || work.activity == snapshot_transfer;
   if (one_in(moves_data || replaces_files ? 5 : 2)) return std::nullopt;
   std::vector kinds{sent, received, writes ? acknowledged : line};
   if (work.bytes > 0) kinds.insert(kinds.end(), moves_data ? 12 : 1, received_bytes);

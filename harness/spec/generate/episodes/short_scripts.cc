@@ -49,6 +49,8 @@ void Generator::perform_once(Activity activity) {
       wait(20ms, 20ms);
     }
     provoke_stale_reads(present(), leader_);
+  } else if (activity == action) {
+    run_each_action();
   } else if (activity == membership_change) {
     if (!has_new_member_) return add_server(/*may_reuse_address=*/false);
     if (!learners_.empty()) complete(Change::promote, learners_.front());
@@ -62,15 +64,32 @@ void Generator::perform_once(Activity activity) {
   }
 }
 
+void Generator::run_each_action() {
+  for (const auto& [action, declared] : target_.actions) {
+    heal(inject(nemesis::NamedAction{{}, action}, declared.role.empty() ? Names{leader_} : Names()));
+    invoke(leader_, Op::write, fresh_key());
+  }
+}
+
 std::vector<SweptScript> short_scripts(std::uint64_t seed, const Target& target) {
   using enum Activity;
   using enum PreparedState;
-  constexpr std::pair<Activity, PreparedState> combinations[]{
-      {replication, behind},        {replication, repaired},         {snapshot_save, behind},
-      {snapshot_save, repaired},    {snapshot_transfer, behind},     {snapshot_transfer, diverged},
-      {catch_up, behind},           {truncation, diverged},          {election, level},
-      {leadership_transfer, level}, {leadership_transfer, repaired}, {restart, level},
-      {membership_change, level},   {membership_change, learner},    {leadership_transfer, behind}};
+  constexpr std::pair<Activity, PreparedState> combinations[]{{replication, behind},
+                                                              {replication, repaired},
+                                                              {snapshot_save, behind},
+                                                              {snapshot_save, repaired},
+                                                              {snapshot_transfer, behind},
+                                                              {snapshot_transfer, diverged},
+                                                              {catch_up, behind},
+                                                              {truncation, diverged},
+                                                              {election, level},
+                                                              {leadership_transfer, level},
+                                                              {leadership_transfer, repaired},
+                                                              {restart, level},
+                                                              {membership_change, level},
+                                                              {membership_change, learner},
+                                                              {leadership_transfer, behind},
+                                                              {action, level}};
   const std::vector<Activity> supported = supported_activities(target);
   std::vector<SweptScript> all;
   nemesis::Draw random(seed);

@@ -1,0 +1,214 @@
+#include "harness/cluster/groups/group_watch.h"
+
+#include <fmt/format.h>
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/json.hpp>
+#include <deque>
+
+#include "checker/groups/group_status.h"
+#include "harness/cluster/groups/group_list.h"
+#include "harness/cluster/nodes/cluster_error.h"
+#include "harness/cluster/nodes/node_processes.h"
+#include "harness/cluster/probes/reported_status.h"
+#include "harness/record/redaction/printable.h"
+
+namespace ordeal::harness {
+
+struct GroupWatch::Poller {
+  static constexpr std::chrono::milliseconds interval{500}, timeout{1000};
+
+  struct Request {
+    NodeVariables node;
+    std::int64_t life;
+    const Role* role;  // whose leader probe it is; nullptr: the list of groups
+    NodeProbe probe;
+    ProbeResponse response{};
+  };
+
+  std::deque<Request> send_requests() {
+    std::deque<Request> requests;
+    boost::asio::io_context loop{1};
+    const auto send = [&](const std::string& node, const Role* role, const ProbeSpec& probe) {
+      Request& request = requests.emplace_back(
+          Request{cluster.variables(node), cluster.observer().life_of(node), role, cluster.question(node, probe)});
+      co_spawn(loop, ask(request.probe, timeout), [&request](const std::exception_ptr&, ProbeResponse response) {
+        request.response = std::move(response);
+      });
+    };
+    for (const nemesis::Node& node : cluster.nodes()) {
+      if (cluster.end_of(node)) continue;
+      if (const auto& groups = target.groups;
+          groups && (groups->role.empty() || find_role(target, groups->role)->runs_on(node)))
+        send(node, nullptr, groups->list);
+      for (const Role& role : target.roles) {
+        if (role.leader && role.runs_on(node)) send(node, &role, role.leader->question);
+      }
+    }
+    loop.run();
+    std::erase_if(requests, [this](const Request& request) {
+      return request.life != cluster.observer().life_of(request.node.node);
+    });
+    return requests;
+  }
+
+  void read_list(const Request& request) {
+    const std::string why = why_not(request.response, 0, "");
+    auto parsed = why.empty() ? parse_group_list(request.response.body, *target.groups, request.node) : why;
+    if (const auto* error = std::get_if<std::string>(&parsed))
+      return void(last_error =
+                      fmt::format("{}: {}: {}", request.node.node, as_said(request.probe.question), printable(*error)));
+    reports[request.node.node] = std::get<0>(std::move(parsed));
+    for (const GroupReport& report : reports[request.node.node]) note_status(request, report);
+  }
+
+  void read_claim(const Request& request) {
+    if (request.response.status != 200) return;
+    LeaderProbe probe = *request.role->leader;
+    for (std::string* text : {&probe.equals, &probe.matches}) *text = substitute(*text, request.node);
+    GroupReport report{{.name = request.role->name}, {{"role", "leader"}}, claimed_term(probe, request.response.body)};
+    if (report.leads_in > 0U) report.status["term"] = *report.leads_in;
+    if (request.role->name != target.group) note_status(request, report);
+    reports[request.node.node].push_back(report);
+  }
+
+  // A node may read its role and its term at different moments, so a claim counts only when it is repeated.
+  void note_status(const Request& request, const GroupReport& report) {
+    auto& [claim, noted] = previous[{request.node.node, report.group.name}];
+    const bool is_new_claim = std::exchange(claim, report.leads_in) != report.leads_in && report.leads_in;
+    if (is_new_claim || report.status.size() < 2) return;
+    checker::Event event = status_event(request.node.node, request.life, report.status);
+    if (std::exchange(noted, event.value) == event.value) return;
+    checker::Map fields = *event.value.get_if<checker::Map>();
+    fields.emplace_back("group", report.group.name);
+    event.f = checker::group_status_observation;
+    event.value = std::move(fields);
+    statuses.push_back(std::move(event));
+  }
+
+  // A node that does not respond keeps its last list of members, but not its claims to lead.
+  std::map<std::string, checker::Group> poll() {
+    last_error.clear();
+    statuses.clear();
+    for (auto& [node, list] : reports) {
+      std::erase_if(list, [](const GroupReport& report) { return report.group.members.empty(); });
+      for (GroupReport& report : list) report.leads_in.reset();
+    }
+    for (const Request& request : send_requests()) request.role == nullptr ? read_list(request) : read_claim(request);
+    return combine_groups(target, reports);
+  }
+
+  const Target& target;
+  NodeProcesses& cluster;
+  std::map<std::string, std::vector<GroupReport>> reports{};  // by node
+  std::map<std::pair<std::string, std::string>, std::pair<std::optional<std::uint64_t>, checker::Value>> previous{};
+  std::vector<checker::Event> statuses{};  // of the last poll
+  std::string last_error{};                // likewise
+};
+
+GroupWatch::GroupWatch(const Target& target, NodeProcesses& cluster)
+    : target_(target), poller_(std::make_unique<Poller>(Poller{target, cluster})) {}
+
+GroupWatch::~GroupWatch() {
+  stop();
+}
+
+void GroupWatch::start() {
+  if (target_.roles.empty()) return;
+  for (const auto deadline = std::chrono::steady_clock::now() + target_.ready_within;;
+       std::this_thread::sleep_for(Poller::interval / 5)) {
+    poll();
+    const std::string why = poller_->last_error.empty() ? choose_group() : poller_->last_error;
+    if (why.empty()) break;
+    if (std::chrono::steady_clock::now() > deadline) throw ClusterError(why + "; see `groups` in the target file");
+  }
+  thread_ = std::thread([this] {
+    const auto await_stop = [this] {
+      std::unique_lock lock(mutex_);
+      return stopped_.wait_for(lock, Poller::interval, [this] { return is_stopping_; });
+    };
+    try {
+      while (!await_stop()) poll();
+    } catch (const std::exception&) {
+      const std::lock_guard lock(mutex_);
+      failure_ = std::current_exception();
+    }
+  });
+}
+
+// Returns why there is none yet.
+std::string GroupWatch::choose_group() {
+  const std::lock_guard lock(mutex_);
+  std::vector<const checker::Group*> candidates;
+  std::string listed;
+  for (const auto& [name, group] : topology_.groups()) {
+    if (!group.is_role) listed += fmt::format(" {} ({})", name, fmt::join(group.members, ", "));
+    const bool has_size = !group.is_role && std::ssize(group.members) == target_.groups->size;
+    if (target_.group.empty() ? has_size : name == target_.group && (group.is_role || has_size))
+      candidates.push_back(&group);
+  }
+  if (target_.groups && listed.empty()) return "the nodes list no group with members";
+  if (candidates.empty())
+    return fmt::format("there is no group {}with {} members; the nodes list{:.400}",
+                       target_.group.empty() ? "" : target_.group + " ", target_.groups->size, listed);
+  under_test_ = *candidates[target_.groups ? target_.groups->seed % candidates.size() : 0];
+  under_test_.is_under_test = true;
+  topology_.update(under_test_);
+  return "";
+}
+
+void GroupWatch::poll() {
+  std::map<std::string, checker::Group> groups = poller_->poll();
+  const std::lock_guard lock(mutex_);
+  for (const auto& [name, known] : topology_.groups()) groups.try_emplace(name, checker::Group{.name = name});
+  for (auto& [name, group] : groups) {
+    group.is_under_test = name == under_test_.name;
+    if (group.is_under_test && !group.members.empty()) under_test_.members = group.members;
+    if (const checker::Group* known = topology_.find(name); known != nullptr && *known == group) continue;
+    topology_.update(group);
+    if (record_) record_(group_event(group));
+  }
+  if (record_) std::ranges::for_each(poller_->statuses, record_);
+}
+
+void GroupWatch::record_to(std::function<void(checker::Event)> record) {
+  const std::lock_guard lock(mutex_);
+  record_ = std::move(record);
+  for (const auto& [name, group] : topology_.groups()) record_(group_event(group));
+}
+
+void GroupWatch::stop() {
+  if (!thread_.joinable()) return;
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopping_ = true;
+  }
+  stopped_.notify_all();
+  thread_.join();
+}
+
+std::exception_ptr GroupWatch::failure() const {
+  const std::lock_guard lock(mutex_);
+  return failure_;
+}
+
+checker::Group GroupWatch::under_test() const {
+  const std::lock_guard lock(mutex_);
+  return under_test_;
+}
+
+std::map<std::string, nemesis::GroupView> GroupWatch::views() const {
+  const std::lock_guard lock(mutex_);
+  std::map<std::string, nemesis::GroupView> views;
+  for (const auto& [name, group] : topology_.groups())
+    views[name] = {group.members, group.leader.empty() ? std::nullopt : std::optional(group.leader)};
+  return views;
+}
+
+std::vector<checker::Quorum> GroupWatch::quorums_of(const std::string& key) const {
+  const std::lock_guard lock(mutex_);
+  return topology_.quorums_of(topology_.holder_of(key));
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,66 @@
+#include "harness/spec/target/roles.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "harness/spec/target/target.h"
+
+namespace ordeal::harness {
+
+bool Role::runs_on(const std::string& node) const {
+  return std::ranges::count(nodes, node) > 0;
+}
+
+const Role* find_role(const Target& target, const std::string& name) {
+  const auto role = std::ranges::find(target.roles, name, &Role::name);
+  return role == target.roles.end() ? nullptr : &*role;
+}
+
+bool tests_listed_group(const Target& target) {
+  return target.groups && find_role(target, target.group) == nullptr;
+}
+
+int cluster_size(const Target& target, int without_roles) {
+  std::set<std::string> nodes;
+  for (const Role& role : target.roles) nodes.insert(role.nodes.begin(), role.nodes.end());
+  return nodes.empty() ? without_roles : static_cast<int>(nodes.size());
+}
+
+bool has_duty(const Target& target, const std::string& node, bool Role::*duty) {
+  return target.roles.empty() ||
+         std::ranges::any_of(target.roles, [&](const Role& role) { return role.*duty && role.runs_on(node); });
+}
+
+bool is_supervised(const Target& target, const std::string& node) {
+  const auto roles = std::ranges::count_if(target.roles, [&](const Role& role) { return role.runs_on(node); });
+  return roles > 1 || (roles == 1 && has_duty(target, node, &Role::restarts_on_exit));
+}
+
+Target target_of_node(Target target, const std::string& node, const std::string& ordeal) {
+  if (target.roles.empty()) return target;
+  const auto append = [](auto& to, const auto& more) { to.insert(to.end(), more.begin(), more.end()); };
+  const bool supervised = is_supervised(target, node);
+  std::vector<std::string> command;
+  if (supervised) command = {ordeal, "supervise"};
+  for (const Role& role : target.roles) {
+    if (!role.runs_on(node)) continue;
+    if (supervised) command.push_back(std::string(role_assignment) + role.name);
+    if (role.restarts_on_exit) command.emplace_back(restart_assignment);
+    for (const auto& [name, value] : role.environment) {
+      if (supervised) command.push_back(fmt::format("{}={}", name, value));
+      if (!supervised) target.environment[name] = value;
+    }
+    append(command, role.command.empty() ? target.command : role.command);
+    if (role.command.empty())
+      append(command, node == role.nodes.front() ? target.words_of_first : target.words_of_others);
+    append(target.files, role.files);
+    if (!role.endpoint.empty() && role.serves == has_duty(target, node, &Role::serves)) target.endpoint = role.endpoint;
+  }
+  target.command = command;
+  target.words_of_first = target.words_of_others = {};
+  return target;
+}
+
+}  // namespace ordeal::harness
