@@ -17,6 +17,7 @@ nav:
       - guides/install.md
       - guides/test-your-system.md
       - guides/test-a-raft-library.md
+      - guides/roles-and-groups.md
       - guides/maelstrom.md
       - guides/write-an-adapter.md
       - guides/write-a-scenario.md
@@ -40,6 +41,7 @@ nav:
       - reference/cli.md
       - reference/plan.md
       - reference/target.md
+      - reference/topology.md
       - reference/test-server.md
       - reference/raft-events.md
       - reference/scenario.md
@@ -57,6 +59,7 @@ nav:
   - Results:
       - results/bugs-found.md
       - results/raft-libraries.md
+      - results/production-shapes.md
       - results/other-systems.md
       - results/mutation-score.md
       - results/diagnosis.md

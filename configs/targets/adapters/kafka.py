@@ -25,8 +25,9 @@ except ImportError:
     sys.exit("the Kafka client library is missing; install it with: pip install confluent-kafka")
 
 TOPIC, PARTITIONS, ACKS = "ordeal", 8, sys.argv[1]
-CLIENT = {"topic.metadata.refresh.interval.ms": 2000, "reconnect.backoff.max.ms": 500, "socket.timeout.ms": 5000,
-          "socket.connection.setup.timeout.ms": 2000, "socket.nagle.disable": True, "log_level": 2}
+CLIENT: dict[str, Any] = {
+    "topic.metadata.refresh.interval.ms": 2000, "reconnect.backoff.max.ms": 500, "socket.timeout.ms": 5000,
+    "socket.connection.setup.timeout.ms": 2000, "socket.nagle.disable": True, "log_level": 2}
 idle_consumers: dict[int, list[Any]] = collections.defaultdict(list)  # by partition
 last_write: dict[str, int] = {}  # an offset from which to look for a register's value
 

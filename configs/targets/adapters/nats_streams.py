@@ -30,7 +30,7 @@ class Key:
         self.subject = f"{self.stream}.key.{key}"
 
     def get(self, sequence: int = 0) -> tuple[Any, int]:
-        query = {"seq": sequence} if sequence else {"last_by_subj": self.subject}
+        query: object = {"seq": sequence} if sequence else {"last_by_subj": self.subject}
         error, response = self.server.ask_json("$JS.API.STREAM.MSG.GET." + self.stream, json.dumps(query))
         if error == NOT_FOUND and not sequence:
             return None, 0

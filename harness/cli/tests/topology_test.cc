@@ -11,7 +11,7 @@ class ClusterWithRoles : public OrdealRunsOnClusters {
  protected:
   Finished run_steps(const std::string& target, const std::string& steps, const std::string& group = "") {
     write_all(folder_ / "t.yaml", target);
-    write_all(folder_ / "s.yaml", "name: s\nsteps:\n" + steps);
+    write_all(folder_ / "s.yaml", "name: s\ndescription: d\nsteps:\n" + steps);
     return ordeal({"scenario", "./s.yaml", "--target", "./t.yaml" + group});
   }
 

@@ -105,6 +105,7 @@ struct GroupWatch::Poller {
   std::map<std::pair<std::string, std::string>, std::pair<std::optional<std::uint64_t>, checker::Value>> previous{};
   std::vector<checker::Event> statuses{};  // of the last poll
   std::string last_error{};                // likewise
+std::vector<checker::Event> early_statuses{};  // from before the recording; guarded by the mutex
 };
 
 GroupWatch::GroupWatch(const Target& target, NodeProcesses& cluster)
@@ -169,13 +170,14 @@ void GroupWatch::poll() {
     topology_.update(group);
     if (record_) record_(group_event(group));
   }
-  if (record_) std::ranges::for_each(poller_->statuses, record_);
+  for (const checker::Event& status : poller_->statuses) record_ ? record_(status) : poller_->early_statuses.push_back(status);
 }
 
 void GroupWatch::record_to(std::function<void(checker::Event)> record) {
   const std::lock_guard lock(mutex_);
   record_ = std::move(record);
   for (const auto& [name, group] : topology_.groups()) record_(group_event(group));
+std::ranges::for_each(poller_->early_statuses, record_);
 }
 
 void GroupWatch::stop() {
