@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <unordered_map>
 
+#include <unordered_set>
 #include "checker/evidence.h"
 #include "checker/history.h"
 #include "checker/log/log_operation.h"
@@ -117,7 +118,12 @@ class LogCheck final : public ObjectCheck {
                  witness_of(history, first.key, first.culprit, first.others,
                             fmt::format("{}. They show this {}.", explanation, first.sentence))};
     }
-    if (finding.verdict != Verdict::valid || unpolled == 0) return finding;
+    if (unpolled > 0 && polls_other_keys_)
+      finding.not_checked = {
+          fmt::format("no poll reached {} of the acknowledged records: the final polls use integers as keys, and the "
+                      "logs have strings",
+                      unpolled)};
+    if (finding.verdict != Verdict::valid || unpolled == 0 || polls_other_keys_) return finding;
     return {
         "log", Verdict::unknown,
         fmt::format(
@@ -152,9 +158,10 @@ class LogCheck final : public ObjectCheck {
     OperationPlace last_full_poll;
   };
   struct Client {
-    std::uint64_t call = 0;
+    std::uint64_t call = 0, last_empty_poll = 0;
     std::optional<std::int64_t> from;
     std::vector<Record*> sending;
+    std::unordered_set<std::string> assigned;
     std::unordered_map<std::string, Sighting> polled, sent;  // by key
   };
 
@@ -193,7 +200,10 @@ class LogCheck final : public ObjectCheck {
       if (!access.is_send) poll(access, client, operation);
       if (access.is_send && is_ok && access.records.front().offset) acknowledge(access, client, operation);
     }
-    if (is_empty_poll && !event.key) last_empty_poll_ = operation;
+    // Only the first one after a send matters.
+    if (is_empty_poll && !event.key && std::exchange(client.last_empty_poll, client.call) <= last_send_) {
+      for (const std::string& key : client.assigned) logs_[key].last_full_poll = operation;
+    }
     if (event.f == "poll" && is_ok && event.key && (client.from || is_empty_poll))
       logs_[*event.key].last_full_poll = operation;
     if (event.f == "poll" && !is_ok) client.polled.clear();
@@ -203,10 +213,20 @@ class LogCheck final : public ObjectCheck {
     rebalances_ |= event.f == "subscribe";
     const List* keys = event.value.get_if<List>();
     if (event.type != EventType::invoke) return;
-    const auto is_dropped = [&](const auto& position) {
-      return keys == nullptr || std::ranges::count(*keys, position.first, unquoted) == 0;
-    };
+    // Maelstrom 0.2.3 ends by polling the keys 0, 1, ... although its logs are "0", "1", ..., so these polls return
+    // nothing.
+    if (keys != nullptr && !keys->empty()) {
+      const bool are_strings = keys->front().get_if<std::string>() != nullptr;
+      has_string_keys_ |= are_strings;
+      polls_other_keys_ = has_string_keys_ && !are_strings;
+    }
+
     Client& client = clients_[event.process];
+    client.assigned = {};
+    client.last_empty_poll = 0;
+    if (keys != nullptr && !polls_other_keys_)
+      std::ranges::transform(*keys, std::inserter(client.assigned, client.assigned.end()), unquoted);
+    const auto is_dropped = [&](const auto& position) { return !client.assigned.contains(position.first); };
     std::erase_if(client.polled, is_dropped);
     std::erase_if(client.sent, is_dropped);
   }
@@ -306,7 +326,8 @@ class LogCheck final : public ObjectCheck {
       return true;
     }
     if (unseen_ == UnseenRecords::ignored) return true;
-    const OperationPlace last = has_happened(log.last_full_poll) ? log.last_full_poll : last_empty_poll_;
+    if (polls_other_keys_) return false;
+    const OperationPlace last = log.last_full_poll;
     if (!has_happened(last) || last.call < last_send_) return false;
     found.add(LogAnomaly::unseen,
               {key, in_words(value) + " was acknowledged, but the final polls did not return it", last, {record.send}});
@@ -342,8 +363,8 @@ class LogCheck final : public ObjectCheck {
   std::unordered_map<Process, Client> clients_;
   std::size_t records_ = 0, polled_ = 0;
   std::uint64_t last_send_ = 0;
-  OperationPlace last_empty_poll_;
-  bool rebalances_ = false;
+
+  bool rebalances_ = false, has_string_keys_ = false, polls_other_keys_ = false;
   std::optional<std::uint64_t> transaction_;
   std::optional<std::uint64_t> atomic_sends_;  // several in one operation; all but their atomicity can be checked
   LogViolations certain_;                      // whatever follows

@@ -60,8 +60,7 @@ TEST(GuessedJudge, FollowsFromWhatTheEventsHold) {
       {"0 invoke enqueue 1; 0 ok enqueue 1; 0 invoke read; 0 ok read 1", "",
        "cannot detect the model, because no single model supports all operations in the history; specify one with "
        "--model"},
-      {"0 invoke send 1; 0 ok send 1", "",
-       "these are operations on a log of messages (\"send\"), which no model supports"},
+      {"0 invoke send 1; 0 ok send 1", "log", "log, because the history sends records to logs and polls them"},
       {"0 invoke read; 0 ok read [10 5]; 0 invoke transfer; 0 ok transfer", "bank",
        "bank, because the history has transfers between accounts"},
       {"0 invoke change; 0 ok change 3; 1 invoke watch; 1 ok watch [1]", "watch",

@@ -342,8 +342,8 @@ void announce_run(const Test& test, const RunDirectory& directory) {
   const auto faults = std::ranges::count_if(
       test.script.steps, [](const script::Step& step) { return std::holds_alternative<script::Inject>(step.action); });
   os::log_info("{} on {}, {}, seed {}, {} planned", test.settings().name, test.target.target.name,
-               counted(static_cast<std::uint64_t>(test.settings().nodes), "node"), test.seed(),
-               counted(static_cast<std::uint64_t>(faults), "fault"));
+               counted(static_cast<std::uint64_t>(cluster_size(test.target.target, test.settings().nodes)), "node"),
+               test.seed(), counted(static_cast<std::uint64_t>(faults), "fault"));
   os::log_info("run directory {}", as_typed(directory.path()));
 }
 

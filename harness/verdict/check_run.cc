@@ -12,6 +12,7 @@
 #include "checker/availability/steady_leader_check.h"
 #include "checker/coverage/coverage.h"
 #include "checker/groups/group_availability.h"
+#include "checker/groups/group_status.h"
 #include "checker/pipeline/check_kind.h"
 #include "checker/pipeline/other_keys.h"
 #include "harness/record/history/history_source.h"
@@ -141,6 +142,7 @@ class FinalCheck {
     for (checker::Check& check : checks_) check.observe(event);
     exercise_.observe(event);
     if (event.process != checker::nemesis_process) return;
+    has_group_status_ |= event.f == checker::group_status_observation;
     growth_.observe(event);
     outside_files_.observe(event);
     stages_.observe(event);
@@ -206,7 +208,10 @@ class FinalCheck {
 
   void evaluate(const Obligation& obligation) {
     const std::string& name = obligation.name;
-    if (!obligation.waiver.empty()) return add(checker::skipped_finding(name, obligation.waiver));
+    // Other groups may report a status although the group under test does not.
+    const bool has_evidence =
+        obligation.kind == CheckKind::status && has_group_status_ && is_enabled(CheckKind::status);
+    if (!obligation.waiver.empty() && !has_evidence) return add(checker::skipped_finding(name, obligation.waiver));
     switch (obligation.kind) {
       case CheckKind::setup:
         return add(
@@ -277,6 +282,7 @@ class FinalCheck {
   GrowthCheck growth_{input_.target.growth};
   OutsideFiles outside_files_;
   Anomalies anomalies_;
+  bool has_group_status_ = false;
   bool has_other_keys_ = false;  // they are reported for the first failing check only
   CheckedRun out_;
 };

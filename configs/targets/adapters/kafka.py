@@ -46,8 +46,9 @@ class Sender:
         threading.Thread(target=self.deliver, daemon=True).start()
 
     def replace(self) -> None:
+        # After a message expires, the library resends others under a new producer epoch, which can duplicate them.
         self.producer = library.Producer({**CLIENT, "acks": ACKS, "enable.idempotence": ACKS == "all", "linger.ms": 0,
-                                          "request.timeout.ms": 3000, "message.timeout.ms": 10000})
+                                          "request.timeout.ms": 3000, "message.timeout.ms": 0})
 
     def deliver(self) -> None:
         while True:

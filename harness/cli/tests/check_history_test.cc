@@ -108,9 +108,10 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       {"nothing at all", "", "", 2, "the history contains no operations"},
       {"no answer", "", "0 invoke write 1; 1 invoke read", 2, "none of the 2 operations succeeded"},
       {"a set that nobody read", "", "0 invoke add 1; 0 ok add 1", 2, "could not be verified by a later read"},
+      {"a log that nobody polled", "", "0 invoke send 1; 0 ok send 1", 2, "0 of 1 records were polled"},
       // An object that no model covers is named.
       {"reads of lists", "", "0 invoke read; 0 ok read [12 -2]", 254, "a bank, a set or a register"},
-      {"a log of messages", "", "0 invoke send 1; 0 ok send 1", 254, "operations on a log of messages"},
+
       // Registers that promise less.
       {"a read that is late", "--model sequential",
        "0 invoke write 1; 0 ok write 1; 0 invoke write 2; 0 ok write 2; 1 invoke read; 1 ok read 1", 0,
@@ -308,8 +309,8 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       {"both inserts", "",
        "0 invoke insert [7 [nil 1]]; 1 invoke insert [7 [2 nil]]; 0 ok insert [7 [nil 1]]; 1 ok insert [7 [2 nil]]", 1,
        "G2: two inserts for key 7"},
-      {"a log of messages after a crash", "", "0 invoke crash; 0 info crash; 1 invoke send 1; 1 ok send 1", 254,
-       "a log of messages"},
+      {"a log of messages after a crash", "", "0 invoke crash; 0 info crash; 1 invoke send 1; 1 ok send 1", 2,
+       "0 of 1 records were polled"},
       // Only completions.
       {"completions in a valid order", "", "0 ok write [1 1]; 0 ok write [2 5]; 0 ok read [1 1]", 0,
        "completions only"},

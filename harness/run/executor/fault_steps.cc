@@ -66,7 +66,7 @@ std::size_t Executor::schedule_leading_faults(std::span<const script::Step> step
 
 // A trigger keeps a copy of the bindings, of which a long script has thousands.
 Bindings Executor::bindings_for(std::span<const script::Step> steps) const {
-  script::Names names = node_names(script_.settings.nodes + script_.settings.spares);
+  script::Names names = node_names(cluster_size(target_, script_.settings.nodes) + script_.settings.spares);
   names.emplace_back(nemesis::clients_name);
   names.emplace_back(current_leader_name);
   for (const script::Step& step : steps) {

@@ -52,7 +52,9 @@ class PointSource final : public EventSource {
                          (event_.at == nemesis::Place::any || places().contains(point.node));
     const std::lock_guard lock(visiting_);
     if (has_ended_) return;
-    if (passed_.size() < max_points) passed_.push_back({name_of(point.node), point.name, name_of(point.sender)});
+    const bool is_under_test = !bystanders_.contains(point.node) && !bystanders_.contains(point.sender);
+    if (is_under_test && passed_.size() < max_points)
+      passed_.push_back({name_of(point.node), point.name, name_of(point.sender)});
     if (!matches || ++counts_[point.node] < event_.count) return;
     has_ended_ = true;
     held_ = hold;
@@ -72,7 +74,14 @@ class PointSource final : public EventSource {
     return found == names.end() ? node : found->first;
   }
 
-  const nemesis::Nodes nodes_ = members_and_spares();
+  nemesis::Nodes outside_of_group() const {
+    nemesis::Nodes others;
+    for (const auto& [name, group] : cluster_.groups()) others.insert(group.members.begin(), group.members.end());
+    for (const nemesis::Node& member : cluster_.members()) others.erase(member);
+    return others;
+  }
+
+  const nemesis::Nodes nodes_ = members_and_spares(), bystanders_ = outside_of_group();
   std::mutex visiting_;  // guards the next four
   bool has_ended_ = false;
   std::vector<nemesis::Point> passed_;

@@ -19,13 +19,20 @@ struct Addition {
 // Each leaves a target that has the key no better than it was.
 constexpr Addition additions[]{
     {"status: {path: /status, term: FIELD, commit_index: FIELD, applied_index: FIELD, last_log_index: FIELD, ...}",
-     [](Target& target) { target.status_path = "/status"; }},
+     [](Target& target) {
+       if (!tests_listed_group(target)) target.status_path = "/status";
+     }},
     {R"(transfer: {http: "http://${ip}:PORT/PATH", body: "${member.id}"})",
      [](Target& target) { target.transfer = target.transfer.value_or(ChangeRequest()); }},
     {"members: {list: ..., add: ..., remove: ...}",
-     [](Target& target) { target.members = target.members.value_or(MemberRequests()); }},
+     [](Target& target) {
+       if (target.roles.empty()) target.members = target.members.value_or(MemberRequests());
+     }},
     {"peer-port: PORT", [](Target& target) { target.peer_port = 1; }},
-    {"metrics: /metrics", [](Target& target) { target.metrics_path = "/metrics"; }},
+    {"metrics: /metrics",
+     [](Target& target) {
+       if (!tests_listed_group(target)) target.metrics_path = "/metrics";
+     }},
     {"disk: {corruptible: [{files: PATTERN, kinds: [bit-flip]}]}",
      [](Target& target) {
        if (target.corruptible.empty()) target.corruptible.emplace_back().kinds = {nemesis::CorruptKind::bit_flip};

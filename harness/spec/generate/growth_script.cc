@@ -42,6 +42,10 @@ class GrowthGenerator : Builder {
 
   script::Script generate() && {
     using enum script::Resources::Kind;
+    if (!target_.roles.empty()) {  // the members of the group under test need not be n1, n2, ...
+      for (std::string& node : nodes_) node.front() = 'M';
+      add(script::Await{script::Leader{nodes_.front(), {}, {nodes_.begin() + 1, nodes_.end()}}, bound_});
+    }
     await_service();
     write_live_data();
     for (int cycle = 1; cycle <= cycles; ++cycle) {
@@ -167,7 +171,7 @@ class GrowthGenerator : Builder {
   const std::uint64_t seed_;
   const Target& target_;
   const Plan settings_ = growth_settings(target_);
-  const Names nodes_ = node_names(settings_.nodes);
+  Names nodes_ = node_names(settings_.nodes);
   const Pace pace_ = pace_of(target_, settings_.knobs);
   const Duration request_timeout_ = pace_.request_timeout(2s);
   const Duration bound_ = 2 * target_.elects_within + 5 * election_timeout(target_, settings_.knobs);
