@@ -13,6 +13,7 @@
 #include "checker/availability/cluster_health.h"
 #include "checker/availability/key_outages.h"
 #include "checker/availability/served.h"
+#include "checker/availability/tcp_backoff.h"
 
 namespace ordeal::checker {
 namespace {
@@ -88,6 +89,8 @@ struct AvailabilityCheck::State {
   nanoseconds longest_while_well{0};
   std::map<std::string, nanoseconds> causes;
   std::optional<Breach> worst;
+  TcpBackoff backoff{within};
+  bool is_certain = false;  // that TCP does not explain a breach
 
   explicit State(const AvailabilityOptions& options)
       : within(options.within), settled(std::max(options.within / 3, least_calm)), health(options.nodes) {}
@@ -162,6 +165,7 @@ struct AvailabilityCheck::State {
   }
 
   void blame(nanoseconds from, std::string sentence) {
+    is_certain |= !backoff.may_explain_outage_at(now.time);
     if (worst && worst->to - worst->from > now.time - from) return;
     worst = {.from = from, .to = now.time, .sentence = std::move(sentence)};
     // The end of a run heals its faults, so those that explain an outage are often gone just before it ends.
@@ -234,6 +238,7 @@ struct AvailabilityCheck::State {
     if (was_declined(event)) return;
     if (was_served(event)) {
       if (expected) end_wait();
+      if (expected && !is_certain) worst.reset();
     } else if (is_of_the_well(event.node)) {
       ++now.failed;
       last_failure = now.awake;
@@ -276,6 +281,7 @@ void AvailabilityCheck::observe(const Event& event) {
   if (!state_->health.observe(event)) return;
   state_->epochs.push_back(state_->moment());
   state_->keys.end_streaks();
+  state_->backoff.observe(event);
 }
 
 Finding AvailabilityCheck::finding() const {

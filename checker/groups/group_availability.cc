@@ -12,6 +12,7 @@ void GroupAvailability::observe(const Event& event) {
   if (event.process == nemesis_process) {
     const bool health_changed = health_.observe(event);
     if (health_changed) keys_.end_streaks();
+    if (health_changed) backoff_.observe(event);
     if (health_changed || topology_.observe(event)) ++revision_;
     return;
   }
@@ -22,6 +23,7 @@ void GroupAvailability::observe(const Event& event) {
   const Group* group = event.key ? topology_.holder_of(*event.key) : nullptr;
   if (!was_served(event)) return count_failure(group, event);
   ++served_;
+  if (!doubtful_.empty()) doubtful_.erase(group != nullptr ? group->name : "");
   if (const auto streak = streaks_.find(group != nullptr ? group->name : ""); streak != streaks_.end())
     streak->second.outage.failures = 0;
 }
@@ -43,7 +45,8 @@ void GroupAvailability::count_failure(const Group* group, const Event& completio
     outage = {.key = name, .of_writes = true, .from = completion.time};
   outage.to = completion.time;
   outage.error = completion.error;
-  if (++outage.failures >= min_failures && outage.length() > longest_.outage.length()) longest_ = streak;
+  if (++outage.failures < min_failures || outage.length() <= longest_.outage.length()) return;
+  (outage.length() > within_ && backoff_.may_explain_outage_at(outage.to) ? doubtful_[name] : longest_) = streak;
 }
 
 // Raft's guarantee covers a single majority. Groups that depend on each other need their leaders to be connected as
@@ -74,10 +77,11 @@ Finding GroupAvailability::finding() const {
                     outage.of_writes ? "write" : "read", what, in_seconds(outage.length()), in_seconds(outage.from),
                     in_seconds(outage.to), although, outage.error, in_seconds(within_))};
   };
-  if (const KeyOutage& outage = longest_.outage; outage.length() > within_) {
+  const Streak& worst = longest_.outage.length() > within_ || doubtful_.empty() ? longest_ : doubtful_.begin()->second;
+  if (const KeyOutage& outage = worst.outage; outage.length() > within_) {
     return unavailable(
         outage, outage.key.empty() ? "" : " to group " + outage.key,
-        fmt::format("every quorum that it needs was up and connected among {}", fmt::join(longest_.healthy, ", ")));
+        fmt::format("every quorum that it needs was up and connected among {}", fmt::join(worst.healthy, ", ")));
   }
   if (const auto& outage = keys_.longest(); outage && outage->length() > within_)
     return unavailable(*outage, " of key " + outage->key, "no fault was active and other keys were served");

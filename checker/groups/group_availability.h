@@ -14,6 +14,7 @@
 
 #include "checker/availability/cluster_health.h"
 #include "checker/availability/key_outages.h"
+#include "checker/availability/tcp_backoff.h"
 #include "checker/groups/topology.h"
 #include "checker/verdict.h"
 
@@ -47,6 +48,8 @@ class GroupAvailability {
   KeyOutages keys_;
   std::unordered_map<std::string, Streak> streaks_;
   Streak longest_;
+  TcpBackoff backoff_{within_};
+  std::map<std::string, Streak> doubtful_;  // outages that TCP explains if their group serves again
   std::uint64_t served_ = 0, failed_ = 0, excused_ = 0;
 };
 

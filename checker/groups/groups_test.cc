@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "checker/availability/availability_check.h"
 #include "checker/groups/group_availability.h"
 #include "checker/groups/group_status.h"
 #include "checker/testing/cluster_events.h"
@@ -45,6 +46,38 @@ TEST(GroupAvailability, DemandsServiceForAKeyOnlyWhileEverythingThatItsGroupNeed
     EXPECT_EQ(check.finding().verdict, outage.empty() ? Verdict::valid : Verdict::unavailable)
         << to_string(Value(fault)) << key;
     EXPECT_THAT(check.finding().summary, testing::HasSubstr(outage));
+  }
+}
+
+TEST(TcpBackoff, ExcusesOnlyAnOutageThatFollowsALongPartitionAndEndsInTime) {
+  struct Outage {
+    int cut_at, until;
+    bool recovers;
+    Verdict verdict;
+  };
+  const Outage outages[]{{80, 115, true, Verdict::valid},
+                         {95, 115, true, Verdict::unavailable},
+                         {80, 135, true, Verdict::unavailable},
+                         {80, 115, false, Verdict::unavailable}};
+  for (const Outage& outage : outages) {
+    const auto verdict_of = [&](auto&& check) {
+      check.observe(
+          group_event({.name = "all", .members = {"n1", "n2"}, .quorum = 2, .is_role = true, .serves_clients = true}));
+      check.begin({});
+      for (int second = 0; second < outage.until + (outage.recovers ? 5 : 0); ++second) {
+        if (second == outage.cut_at)
+          check.observe(injected(second, "partition", 1, {{"links", Map{{"n1", List{"n2"}}}}}));
+        if (second == 100) check.observe(healed(second, "partition", 1));
+        check.observe(calls(second, 0, "write", "n1"));
+        check.observe(returns(second, 0, "write", "n1",
+                              second < outage.cut_at || second >= outage.until ? EventType::ok : EventType::fail));
+      }
+      return check.finding().verdict;
+    };
+    EXPECT_EQ(verdict_of(GroupAvailability(std::chrono::seconds(10))), outage.verdict)
+        << outage.cut_at << " " << outage.until;
+    EXPECT_EQ(verdict_of(AvailabilityCheck({.nodes = {"n1", "n2"}})), outage.verdict)
+        << outage.cut_at << " " << outage.until;
   }
 }
 

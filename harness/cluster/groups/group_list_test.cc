@@ -23,7 +23,7 @@ TEST(GroupList, AnInvalidListIsRejectedWithItsCause) {
                                                     {R"([{"name":"a","slot":4,"slots":4}])", "`slot`"},
                                                     {R"([{"name":"a","slot":1}])", "`slots`"}};
   for (const auto& [body, cause] : cases)
-    EXPECT_THAT(std::get<std::string>(group_list_at("n1", body)), testing::HasSubstr(cause));
+    EXPECT_THAT(std::get<std::string>(group_list_at("n1", body)), ::testing::HasSubstr(cause));
 }
 
 TEST(GroupList, NodesThatDisagreeMakeAGroupDemandLess) {

@@ -40,8 +40,8 @@ TEST(Roles, AContradictoryTopologyIsRejectedWithItsLine) {
       {"\n\ngroups: {list: {command: [ls]}}", "requires roles"}};
   for (const auto& one : cases) {
     EXPECT_THAT([&] { target_with_topology(one.first); },
-                testing::ThrowsMessage<ConfigError>(
-                    testing::AllOf(testing::StartsWith("t.yaml:9:"), testing::HasSubstr(one.second))));
+                ::testing::ThrowsMessage<ConfigError>(
+                    ::testing::AllOf(::testing::StartsWith("t.yaml:9:"), ::testing::HasSubstr(one.second))));
   }
 }
 
@@ -51,9 +51,9 @@ TEST(Roles, EachNodeRunsTheCommandsOfItsRoles) {
       "[proxy], environment: {X: y}}}");
   EXPECT_EQ(cluster_size(target, 0), 4);
   EXPECT_EQ(target.nodes.most, 3);
-  EXPECT_THAT(target_of_node(target, "n1", "o").command, testing::ElementsAre("db", "--first"));
+  EXPECT_THAT(target_of_node(target, "n1", "o").command, ::testing::ElementsAre("db", "--first"));
   EXPECT_THAT(target_of_node(target, "n3", "o").command,
-              testing::ElementsAre("o", "supervise", "ORDEAL_ROLE=a", "db", "ORDEAL_ROLE=b", "X=y", "proxy"));
+              ::testing::ElementsAre("o", "supervise", "ORDEAL_ROLE=a", "db", "ORDEAL_ROLE=b", "X=y", "proxy"));
   EXPECT_EQ(target_of_node(target, "n4", "o").environment.at("X"), "y");
   EXPECT_FALSE(has_duty(target, "n2", &Role::serves));
   EXPECT_TRUE(has_duty(target, "n3", &Role::serves));
@@ -75,8 +75,8 @@ TEST(Roles, AFaultMustNameARoleOrActionThatExists) {
         nemesis::FaultSpec{nemesis::NamedActionSpec{{{nemesis::NodeChoice::one, {}, role}}, {action}}}, target);
   };
   EXPECT_EQ(why("voter", "compact"), "");
-  EXPECT_THAT(why("votr", "compact"), testing::HasSubstr("did you mean voter?"));
-  EXPECT_THAT(why("voter", "compct"), testing::HasSubstr("did you mean compact?"));
+  EXPECT_THAT(why("votr", "compact"), ::testing::HasSubstr("did you mean voter?"));
+  EXPECT_THAT(why("voter", "compct"), ::testing::HasSubstr("did you mean compact?"));
 }
 
 }  // namespace
