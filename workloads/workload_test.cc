@@ -39,7 +39,7 @@ TEST(Workloads, DescribeThemselvesInFull) {
     const checker::Judge* judge = checker::judge_of_check(Spec::check);
     ASSERT_NE(judge, nullptr);
     EXPECT_TRUE(judge->model || judge->check_of_run || judge->event_check);
-    EXPECT_THAT(Spec().requests(), Contains("read")) << "the final reads are the least";
+    EXPECT_THAT(Spec().requests(), Contains(Spec::name == "log" ? "poll" : "read")) << "the final reads are the least";
     EXPECT_FALSE(Spec::examples().empty());
   });
 }

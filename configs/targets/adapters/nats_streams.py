@@ -3,6 +3,7 @@
 
 A deposed leader may return an old message. So a linearizable read then publishes a confirmation, which the stream
 accepts only if that message is still the last of its key. An increment is a compare-and-set with a message ID.
+A write has an ID too, because a publish that also reaches a deposed leader is stored again if that node is reelected.
 
 Usage: nats_streams.py
 """
@@ -86,7 +87,7 @@ def do(call: Call, deadline: float) -> Answer:
         result["value"] = key.read()
     elif call["f"] != "write":
         result = key.increment(call) if call["f"] == "increment" else key.compare_and_set(call)
-    elif not key.publish(padded(call, call["value"])):
+    elif not key.publish(padded(call, call["value"]), f"Nats-Msg-Id: write-{call['id']}\r\n"):
         result = {"type": "info", "error": "conflict"}
     keep(key.server)
     return result

@@ -4,17 +4,15 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.option.CliOptions;
 import com.alipay.sofa.jraft.rhea.RegionEngine;
-import com.alipay.sofa.jraft.rhea.RheaKVServiceFactory;
 import com.alipay.sofa.jraft.rhea.client.DefaultRheaKVStore;
-import com.alipay.sofa.jraft.rhea.client.RheaKVCliService;
 import com.alipay.sofa.jraft.rhea.metadata.Region;
 import com.alipay.sofa.jraft.rhea.options.PlacementDriverOptions;
 import com.alipay.sofa.jraft.rhea.options.RegionEngineOptions;
 import com.alipay.sofa.jraft.rhea.options.RheaKVStoreOptions;
 import com.alipay.sofa.jraft.rhea.options.RocksDBOptions;
 import com.alipay.sofa.jraft.rhea.options.StoreEngineOptions;
+import com.alipay.sofa.jraft.rhea.storage.BaseKVStoreClosure;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.gson.Gson;
 import com.sun.net.httpserver.HttpExchange;
@@ -35,8 +33,6 @@ public final class Server {
   private static final String[] BOUNDARIES = {null, "3", "6", null};
 
   private final DefaultRheaKVStore store = new DefaultRheaKVStore();
-  private final RheaKVCliService admin =
-      RheaKVServiceFactory.createAndInitRheaKVCliService(new CliOptions());
   private final Configuration peers = new Configuration();
   private final Random random = new Random();
   private final String node;
@@ -92,11 +88,19 @@ public final class Server {
         "to", text(region.getEndKey()));
   }
 
-  private Status split() {
-    RegionEngine parent = regions().get(random.nextInt(regions().size()));
+  // The placement driver starts a split with the same call.
+  private Status split(String region) throws Exception {
+    CompletableFuture<Status> done = new CompletableFuture<>();
+    BaseKVStoreClosure closure =
+        new BaseKVStoreClosure() {
+          @Override
+          public void run(Status status) {
+            done.complete(status);
+          }
+        };
     long newId = random.nextLong(1000, 1_000_000_000);
-    return admin.rangeSplit(
-        parent.getRegion().getId(), newId, parent.getNode().getGroupId(), peers);
+    store.getStoreEngine().applySplit(Long.parseLong(region), newId, closure);
+    return done.get(5, SECONDS);
   }
 
   private Status snapshot() throws Exception {
@@ -121,7 +125,7 @@ public final class Server {
       case "put" -> store.put(path[2], path[3].getBytes(UTF_8)).get(5, SECONDS);
       case "groups" -> new Gson().toJson(regions().stream().map(this::describe).toList());
       case "transfer" -> transfer(path[2], path[3]);
-      case "split" -> split();
+      case "split" -> split(path[2]);
       case "snapshot" -> snapshot();
       default -> throw new IllegalArgumentException("unknown path");
     };

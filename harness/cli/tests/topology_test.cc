@@ -46,7 +46,7 @@ TEST_F(ClusterWithRoles, FaultsAndStepsFindTheNodesOfARole) {
                                        "[L]}\n- invoke: {at: M, write: 2}\n");
   EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
   EXPECT_TRUE(has_parts(read_all(folder_ / "store/latest/ordeal.log"),
-                        {"6 raftd nodes", "is voter (n1, n2, n3)", "n4, n5, n6", "n6 recovered"}));
+                        {"6 raftd nodes", "is voter (n1, n2, n3)", "n4, n5, n6", "n6 is exempt"}));
 }
 
 TEST_F(ClusterWithRoles, ARoleThatExitsEndsItsNodeUnlessItIsDeclaredToRestart) {

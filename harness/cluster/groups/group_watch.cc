@@ -103,9 +103,9 @@ struct GroupWatch::Poller {
   NodeProcesses& cluster;
   std::map<std::string, std::vector<GroupReport>> reports{};  // by node
   std::map<std::pair<std::string, std::string>, std::pair<std::optional<std::uint64_t>, checker::Value>> previous{};
-  std::vector<checker::Event> statuses{};  // of the last poll
-  std::string last_error{};                // likewise
-std::vector<checker::Event> early_statuses{};  // from before the recording; guarded by the mutex
+  std::vector<checker::Event> statuses{};        // of the last poll
+  std::string last_error{};                      // likewise
+  std::vector<checker::Event> early_statuses{};  // from before the recording; guarded by the mutex
 };
 
 GroupWatch::GroupWatch(const Target& target, NodeProcesses& cluster)
@@ -122,7 +122,7 @@ void GroupWatch::start() {
     poll();
     const std::string why = poller_->last_error.empty() ? choose_group() : poller_->last_error;
     if (why.empty()) break;
-    if (std::chrono::steady_clock::now() > deadline) throw ClusterError(why + "; see `groups` in the target file");
+    if (std::chrono::steady_clock::now() > deadline) throw ClusterError("groups: " + why);
   }
   thread_ = std::thread([this] {
     const auto await_stop = [this] {
@@ -150,6 +150,8 @@ std::string GroupWatch::choose_group() {
       candidates.push_back(&group);
   }
   if (target_.groups && listed.empty()) return "the nodes list no group with members";
+  if (!target_.group.empty() && topology_.find(target_.group) == nullptr)
+    return fmt::format("there is no group named {}; the nodes list{:.400}", target_.group, listed);
   if (candidates.empty())
     return fmt::format("there is no group {}with {} members; the nodes list{:.400}",
                        target_.group.empty() ? "" : target_.group + " ", target_.groups->size, listed);
@@ -170,14 +172,15 @@ void GroupWatch::poll() {
     topology_.update(group);
     if (record_) record_(group_event(group));
   }
-  for (const checker::Event& status : poller_->statuses) record_ ? record_(status) : poller_->early_statuses.push_back(status);
+  for (const checker::Event& status : poller_->statuses)
+    record_ ? record_(status) : poller_->early_statuses.push_back(status);
 }
 
 void GroupWatch::record_to(std::function<void(checker::Event)> record) {
   const std::lock_guard lock(mutex_);
   record_ = std::move(record);
   for (const auto& [name, group] : topology_.groups()) record_(group_event(group));
-std::ranges::for_each(poller_->early_statuses, record_);
+  std::ranges::for_each(poller_->early_statuses, record_);
 }
 
 void GroupWatch::stop() {

@@ -167,7 +167,8 @@ nemesis::Reply TargetControl::perform(const std::string& action, const nemesis::
   if (!declared.evidence) return run_steps(declared.steps, at);
   SetupStep probe = *declared.evidence;
   const std::string& name = probe.captures.front().name += " of " + action;
-  if (nemesis::Reply reply = run_steps({probe}, at); !reply.accepted) return reply;
+  if (nemesis::Reply reply = run_steps({probe}, at); !reply.accepted)
+    return {.said = "not sent, because `evidence` failed beforehand: " + reply.said};
   const std::string before = nodes_.variables(at).captured(name).value();
   std::vector<SetupStep> steps = declared.steps;
   steps.push_back(probe);

@@ -275,7 +275,19 @@ nemesis::Aim FaultDriver::choose_targets(FaultId id, const std::optional<nemesis
     std::erase_if(running, [&](const nemesis::Node& node) { return cluster.processes(node).empty(); });
     if (!running.empty()) view.nodes = running;
   }
-  return environment_.injector.aim({.id = id, .fault = step.fault, .draw = step.seed, .aim = step.aim}, view);
+  nemesis::Aim aim =
+      environment_.injector.aim({.id = id, .fault = step.fault, .draw = step.seed, .aim = step.aim}, view);
+  const auto note_unknown_group = [&](const std::optional<nemesis::Selector>& selector) {
+    if (selector && !selector->group.empty() && !view.groups.contains(selector->group))
+      aim.why_none = "there is no role or group named " + selector->group;
+  };
+  std::visit(
+      [&](const auto& fault) {
+        if constexpr (requires { fault.selector; }) note_unknown_group(fault.selector);
+        if constexpr (requires { fault.isolate; }) note_unknown_group(fault.isolate), note_unknown_group(fault.against);
+      },
+      step.fault);
+  return aim;
 }
 
 // Leaves in the group the faults that need running nodes or have no target yet.

@@ -33,16 +33,17 @@ RecoveryReport await_recovery_of(NodeProcesses& cluster, AskOptions options, con
   std::erase_if(options.endpoints, [&](const Endpoint& endpoint) { return refusing.contains(endpoint.node); });
   options.has_ended = [&](const nemesis::Node& node) { return cluster.await_exit(node, 0ms).has_value(); };
   RecoveryReport report{.nodes = {}, .next_process = options.first_process};
-  const std::chrono::nanoseconds began = recorder.now();
+
   if (!options.endpoints.empty()) report = await_recovery(options, read, within, recorder);
   for (const nemesis::Node& node : cluster.nodes()) {  // those without clients must at least be ready
     if (refusing.contains(node) || std::ranges::count(cluster.serving_nodes(), node) > 0) continue;
     const auto why = cluster.why_not_ready(node, std::chrono::ceil<std::chrono::milliseconds>(within));
     report.nodes.push_back({.node = node,
-                            .after = why ? std::nullopt : std::optional(recorder.now() - began),
+                            .after = {},
                             .attempts = 1,
-                            .last_error = why.value_or("")});
-    report.nodes.back().ended = options.has_ended(node);
+                            .last_error = why ? "it serves no clients, and its readiness probe failed: " + *why : "",
+                            .excused = why ? "" : "it serves no clients, and is ready",
+                            .ended = options.has_ended(node)});
   }
   for (NodeRecovery& node : report.nodes) {
     if (!node.after && refuses(cluster, node.node, 0ms)) node.excused = refusal;  // it gave up only later

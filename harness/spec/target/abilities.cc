@@ -100,7 +100,14 @@ std::string unknown_role_or_action(const nemesis::FaultSpec& fault, const Target
                       known.empty() ? "declare it in the target file" : suggestion(name, known));
   };
   const auto require_roles = [&](const std::vector<nemesis::Selector>& selectors) {
-    for (const nemesis::Selector& selector : selectors) require("role", target.groups ? "" : selector.group, roles);
+    for (const nemesis::Selector& selector : selectors) {
+      require("role", target.groups ? "" : selector.group, roles);
+      const Role* role = find_role(target, selector.group);
+      const bool needs_leader =
+          selector.target == nemesis::NodeChoice::leader || selector.target == nemesis::NodeChoice::followers;
+      if (role != nullptr && needs_leader && !role->leader)
+        why = fmt::format("{0}: the role has no leader probe; use one@{1} or all@{1}", to_string(selector), role->name);
+    }
   };
   std::visit(
       [&](const auto& spec) {
@@ -113,6 +120,14 @@ std::string unknown_role_or_action(const nemesis::FaultSpec& fault, const Target
   }
   if (const auto* action = std::get_if<nemesis::NamedActionSpec>(&fault.what)) {
     for (const std::string& name : action->names) require("action", name, actions);
+    for (const auto& [name, declared] : target.actions) {
+      if (declared.role.empty() || (!action->names.empty() && std::ranges::count(action->names, name) == 0)) continue;
+      for (const nemesis::Selector& selector : action->targets) {
+        if (find_role(target, selector.group) != nullptr && selector.group != declared.role)
+          why = fmt::format("{}: the action {} belongs to the role {}; remove the role from the target",
+                            to_string(selector), name, declared.role);
+      }
+    }
   }
   return why;
 }

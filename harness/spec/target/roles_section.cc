@@ -44,6 +44,8 @@ void describe_placement(Keys& keys, Role& role, const Target& target) {
       "Alternative to `count`: an earlier role whose nodes also run this one, or a list such as `[n1, n2, n4]`");
   keys.reject_key_if(count.has_value(), "cannot be combined with count; remove one of them");
   if (!nodes) return;
+  keys.reject_key_if(RE2::FullMatch(nodes->node.text, R"(\d+)"),
+                     "expected a role or a list of nodes; use count for their number");
   if (nodes->node.kind != YamlNode::Kind::list)
     return void(role.nodes = require_role(*nodes, text_of(*nodes), target).nodes);
   int highest = used;
@@ -65,6 +67,8 @@ void describe_role(Keys& keys, Role& role, Target& target) {
   describe_files(keys, role.files);
   keys.add("endpoint", role.endpoint, a_template(), "Address for clients and `status`, without a scheme",
            {.by_default = "the target's"});
+  keys.reject_key_if(role.endpoint.find("://") != std::string::npos,
+                     "a role uses the scheme of the target's endpoint; remove the scheme here");
   keys.add("votes", role.votes, a_boolean(), "Whether the nodes of this role form one consensus group");
   keys.add("stores", role.stores, a_boolean(), "Whether the role keeps data in `${data}`");
   keys.reject_key_if(role.votes && !role.stores, "a role that votes must store its vote; add votes: false");
@@ -188,14 +192,14 @@ void describe_topology(Keys& keys, Target& target) {
   const auto role = a_section<Role>([&](Keys& inner, Role& value) { describe_role(inner, value, target); });
   const Given roles = keys.add("roles", map_shape(role), "[Roles](topology.md#roles), if the nodes are not all alike");
   if (roles) {
-    keys.reject(
-        {"members"},
-        "membership changes are not supported with roles; set members: ~ in the file with the roles, or use actions");
+    keys.reject_key_if(
+        keys.has("members"),
+        "cannot be combined with membership changes; remove members, or add `members: ~` if it is inherited");
     keys.reject({"nodes"}, "the roles determine the number of nodes; set nodes: ~ in the file with the roles");
     read_roles(*roles, role, target);
   } else {
-    keys.reject({"groups", "group"},
-                "requires roles; add at least one, such as roles: {server: {count: 5, votes: false}}");
+    keys.reject({"groups"}, "requires roles; add at least one, such as roles: {server: {count: 5, votes: false}}");
+    keys.reject({"group"}, "this target declares neither roles nor groups; remove the group's name");
   }
   keys.add("groups", target.groups,
            a_section<GroupsSpec>([&](Keys& inner, GroupsSpec& value) { describe_groups(inner, value, target); }),

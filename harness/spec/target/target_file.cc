@@ -58,8 +58,8 @@ std::pair<std::string, std::string> target_and_group(const std::string& name, co
     std::error_code ignored;
     return fs::exists(path, ignored);
   };
-  if (at == std::string::npos || name[at] != '@' || exists(name) || exists("configs/targets/" + name + ".yaml") ||
-      exists(config_directory / "targets" / (name + ".yaml")))
+  if (at == std::string::npos || name[at] != '@' || name.ends_with('@') || exists(name) ||
+      exists("configs/targets/" + name + ".yaml") || exists(config_directory / "targets" / (name + ".yaml")))
     return {name, ""};
   return {name.substr(0, at), name.substr(at + 1)};
 }
