@@ -51,8 +51,10 @@ TEST(Campaign, PlaysAPlanUnderEachFaultThatItsTargetOffers) {
   EXPECT_EQ(std::ranges::count(campaign.plans, "ovsdb/upgrade", &CampaignPlan::name), 0);
 }
 
-TEST(Campaign, TheNightHasEveryWorkloadAndEveryKindOfFault) {
-  std::set<std::size_t> played, struck;
+TEST(Campaign, TheNightHasEveryWorkloadAndEveryKindOfFaultThatRaftdSupports) {
+  // raftd has neither logs nor actions.
+  std::set<std::size_t> played{workloads::WorkloadSpec(workloads::LogSpec()).index()},
+      struck{nemesis::Fault(nemesis::NamedAction()).index()};
   for (const CampaignPlan& one : parsed(read_input_file(ORDEAL_CONFIGS "/campaigns/night.yaml", "campaign")).plans) {
     if (one.is_scenario) continue;
     const Plan plan = load_plan(one.file, one.set);

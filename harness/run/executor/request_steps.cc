@@ -48,7 +48,10 @@ script::Call Executor::resolved(script::Call call) const {
 }
 
 StepOutcome Executor::execute(const script::Invoke& invoke) {
-  const Time began = now(), deadline = began + std::max(invoke.call.timeout, service_bound_);
+  // A generated script keeps a majority of its own group healthy, which does not suffice if a request needs others too.
+  const bool may_fail = script_.exploratory && has_active_fault() && !clients_.other_quorums().empty();
+  const Time began = now(),
+             deadline = began + (may_fail ? service_bound_ / 5 : std::max(invoke.call.timeout, service_bound_));
   script::Call call = invoke.call;
   // The node that a step names may be losing its leadership, so a write is retried at the current leader.
   const bool follows_leader = call.f == "write";
@@ -67,6 +70,7 @@ StepOutcome Executor::execute(const script::Invoke& invoke) {
       accepts_small_writes = try_write().holds == true;
     }
     if (!should_retry(invoke.expectation, completion, attempts, now() > deadline) || must_end()) {
+      if (retryable && may_fail) return {StepEnd::missed, "it failed under a fault: " + completion.error};
       return outcome_of_response(invoke.expectation, completion, retryable);
     }
     if (completion.error == not_leader || follows_leader)

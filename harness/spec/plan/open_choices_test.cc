@@ -188,6 +188,8 @@ Plan plan_with_any_workload(std::uint64_t seed) {
 
 TEST(DrawOpenChoices, AnyWorkloadIsEachOfThemInTurnWithItsOwnCheck) {
   Target target;
+  target.client.kind = ClientKind::adapter;  // no other client can run every workload
+  target.client.reads = workloads::read_modes();
   std::map<std::string_view, int> drawn;
   std::set<std::string> read_modes;
   for (std::uint64_t seed = 0; seed < 600; ++seed) {

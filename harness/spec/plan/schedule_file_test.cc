@@ -47,7 +47,7 @@ TEST(ScheduleFile, RefusesWhatWasNotWrittenSo) {
       {R"({"id":1,"at":5,"lasting":2,"f":"melt","target":"leader","draw":9})",
        "s.jsonl:1: f: unknown fault \"melt\"; choose from kill, stop, pause, partition, transfer, membership, "
        "power-failure, io-error, slow-disk, disk-full, packets, clock, corrupt-file, crash-loop, starve, upgrade, "
-       "dns-failure"},
+       "dns-failure, action"},
       {R"({"id":1,"at":5,"lasting":2,"f":"kill","target":"boss","draw":9})",
        "s.jsonl:1: target: unknown target \"boss\"; choose from one, minority, majority, minority-third, leader, "
        "followers, all, event"},

@@ -6,6 +6,7 @@
 
 #include "harness/cluster/testing/scripted_server.h"
 #include "harness/run/testing/register_stub.h"
+#include "harness/spec/target/client_abilities.h"
 
 namespace ordeal::harness {
 namespace {
@@ -13,8 +14,8 @@ namespace {
 using testing::SizeIs;
 using namespace std::chrono_literals;
 
-std::string able(const std::string& /*f*/) {
-  return "";
+std::string able(const std::string& f) {
+  return why_not_able({}, f, "linearizable");
 }
 
 std::vector<TargetTestResult> of_register(std::vector<TargetTestResult> results) {
@@ -45,7 +46,7 @@ TEST(WorkloadExamples, FailWithTheExpectedOutcomeAndTheRequest) {
 
 TEST(WorkloadExamples, AreSkippedIfTheClientOrTheTargetDoesNotSupportThem) {
   const RegisterStub server;
-  const auto no_cas = [](const std::string& f) { return f == "cas" ? "cannot" : ""; };
+  const auto no_cas = [](const std::string& f) { return f == "cas" ? "cannot" : able(f); };
   const std::vector<TargetTestResult> results =
       of_register(check_workloads({.address = server.address()}, no_cas, 60s));
   ASSERT_THAT(results, SizeIs(3));
