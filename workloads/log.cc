@@ -7,6 +7,7 @@
 #include <random>
 
 #include "workloads/draw.h"
+#include "workloads/newest.h"
 
 namespace ordeal::workloads {
 namespace {

@@ -153,8 +153,8 @@ class LogCheck final : public ObjectCheck {
     std::unordered_map<Value, Record, ValueHash> records;
     std::unordered_map<std::int64_t, const Entry*> by_offset;
     std::map<std::tuple<std::int64_t, std::int64_t, bool>, Jump>
-        jumps;  // by both offsets, and whether two polls have them
-    Sighting highest;
+        jumps;                       // by both offsets, and whether two polls have them
+    std::vector<Sighting> advances;  // the polls that got further than all before them
     OperationPlace last_full_poll;
   };
   struct Client {
@@ -252,7 +252,10 @@ class LogCheck final : public ObjectCheck {
         record.poll = operation;
         ++polled_;
       }
-      if (now.offset > log.highest.offset) log.highest = now;
+      if (log.advances.empty() || now.offset > log.advances.back().offset) {
+        if (!log.advances.empty() && log.advances.back().by == operation) log.advances.pop_back();
+        log.advances.push_back(now);
+      }
       if (has_happened(before.by) && now.offset - 1 != before.offset)
         log.jumps.try_emplace({before.offset, now.offset, before.by != operation}, Jump{before.by, operation});
     }
@@ -315,13 +318,15 @@ class LogCheck final : public ObjectCheck {
       return true;
     }
     if (record.outcome != EventType::ok) return true;
-    if (const std::int64_t offset = record.placed.offset; offset >= 0 && offset <= log.highest.offset) {
+    const std::int64_t offset = record.placed.offset;
+    if (const auto passed = std::ranges::lower_bound(log.advances, offset, {}, &Sighting::offset);
+        offset >= 0 && passed != log.advances.end()) {
       found.add(
           LogAnomaly::lost,
           {key,
            fmt::format("{} was acknowledged at offset {}, but no poll returned it, although one reached offset {}",
-                       in_words(value), offset, log.highest.offset),
-           log.highest.by,
+                       in_words(value), offset, passed->offset),
+           passed->by,
            {record.send}});
       return true;
     }

@@ -49,6 +49,7 @@ TEST(LogCheck, NamesEachAnomalyWithAtMostThreeOperationsAndAcceptsItsLegalTwin) 
   const std::vector<std::tuple<std::vector<LogLines>, Verdict, std::string>> cases{
       {{a, b, c, all}, Verdict::valid, "3 of 3 records"},
       {{a, c, last}, Verdict::invalid, "lost record in log x: 10"},
+      {{a, b, c, jepsen_poll({{1, 11}}), last}, Verdict::invalid, "although one reached offset 1"},
       {{jepsen_send(0, 10, info), c, last}, Verdict::valid, "1 of 2 records"},
       {{a, first, jepsen_send(0, 11), jepsen_poll({{0, 11}}, 2)}, Verdict::invalid, "offset 0 holds both 10 and 11"},
       {{a, jepsen_poll({{0, 10}, {1, 10}})}, Verdict::invalid, "duplicate record"},

@@ -152,7 +152,7 @@ std::vector<Judge> table() {
            "nothing is lost: every enqueued value is dequeued, in any order, before the queue is last seen empty",
        .event_check = [] { return queue_judge(QueuePromise::total); }},
       {.name = "log",
-       .operations = "send v -> [offset, v], poll {from} -> [[offset, v], ...]; or those of Jepsen's Kafka test",
+       .operations = "send v -> [offset, v], poll {from} -> [[offset, v], ...]",
        .promise = "each acknowledged record keeps one offset, and consumers receive all records in order",
        .event_check = [] { return log_check(UnseenRecords::checked); },
        .check_of_run = [] { return log_check(UnseenRecords::ignored); }},

@@ -103,6 +103,24 @@ TEST(Agreement, IsRequiredUnlessTheViolationIsPermittedOrAnEarlierVersionRecorde
   }
 }
 
+TEST(AnOutage, ProvesNothingIfTheAdapterFellBehind) {
+  for (const auto& [error, verdict] :
+       {std::pair("timeout", Verdict::unavailable), {"adapter-busy", Verdict::not_exercised}}) {
+    WrittenRun run;
+    run.recorder.record(stage_event(stage::load_began));
+    for (int value = 0; value < 10; ++value) {
+      run.recorder.record({.type = checker::EventType::invoke, .f = "write", .key = "x", .value = value});
+      run.recorder.record({.type = checker::EventType::fail, .f = "write", .key = "x", .value = value, .error = error});
+    }
+    run.recorder.record(stage_event(stage::load_ended));
+    run.end();
+    Plan plan = plan_of_three();
+    plan.checks = {"availability"};
+    plan.availability_within = 1ns;
+    EXPECT_EQ(finding_of(run.judged(plan), "availability").verdict, verdict) << error;
+  }
+}
+
 TEST(SuspectsOfAnOutage, ExcludeWhatHappenedAfterItBegan) {
   WrittenRun run;
   run.end();

@@ -16,7 +16,9 @@ class ClusterWithRoles : public OrdealRunsOnClusters {
   }
 
   static std::string with_sidecar(const std::string& settings) {
-    return "extends: raftd\nmembers: ~\nroles:\n  voter: {count: 3}\n  sidecar: {votes: false, stores: false, serves: "
+    return "command: [raftd, '--id=${id}', '--cluster=${nodes@voter:{id}={ip}:7100}', '--client-address=${ip}:8100', "
+           "'--data=${data}']\n"
+           "extends: raftd\nmembers: ~\nroles:\n  voter: {count: 3}\n  sidecar: {votes: false, stores: false, serves: "
            "false, after: voter, " +
            settings + "}\n";
   }
@@ -46,7 +48,7 @@ TEST_F(ClusterWithRoles, FaultsAndStepsFindTheNodesOfARole) {
                                        "[L]}\n- invoke: {at: M, write: 2}\n");
   EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
   EXPECT_TRUE(has_parts(read_all(folder_ / "store/latest/ordeal.log"),
-                        {"6 raftd nodes", "is voter (n1, n2, n3)", "n4, n5, n6", "n6 is exempt"}));
+                        {"6 raftd nodes", "is voter (n1, n2, n3)", "n5 exited: signal 9", "n6 is exempt"}));
 }
 
 TEST_F(ClusterWithRoles, ARoleThatExitsEndsItsNodeUnlessItIsDeclaredToRestart) {

@@ -190,6 +190,7 @@ TEST(DrawOpenChoices, AnyWorkloadIsEachOfThemInTurnWithItsOwnCheck) {
   Target target;
   target.client.kind = ClientKind::adapter;  // no other client can run every workload
   target.client.reads = workloads::read_modes();
+  target.client.operations = {"read", "write", "cas", "increment", "txn", "cas-all", "change", "watch", "send", "poll"};
   std::map<std::string_view, int> drawn;
   std::set<std::string> read_modes;
   for (std::uint64_t seed = 0; seed < 600; ++seed) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/spec/plan/fault_values.h"
+#include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/plan/plan.h"
 #include "harness/spec/plan/plan_sections.h"
 #include "harness/spec/schema/suggestion.h"

@@ -9,6 +9,7 @@
 #include <cstdio>
 
 #include "checker/phrases.h"
+#include "harness/cluster/adapter/adapter.h"
 #include "harness/cluster/nodes/bring_up.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/record/redaction/secrets.h"
@@ -96,7 +97,9 @@ void print_fault_support(const Target& target, const UnavailableMechanisms& unav
 
 // Runs inside the sandbox.
 void check_cluster(const TargetCheck& check, const UnavailableMechanisms& unavailable, const ReportTest& report) {
-  const Target target = with_running_adapter(check.target, RunDirectory(check.folder));
+  Target target = check.target;
+  if (target.client.kind == ClientKind::adapter)  // probes share it; it starts once the certificates exist
+    target.client.running = std::make_shared<Adapter>(adapter_spec_of(target, RunDirectory(check.folder)));
   const auto elapsed = [start = steady_clock::now()] { return steady_clock::now() - start; };
   Network network(check.nodes, loopback_ports(target.loopback, check.nodes));
   NodeProcesses cluster(target, network.nodes(), check.binary, check.folder, elapsed, {}, 0,

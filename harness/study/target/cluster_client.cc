@@ -26,6 +26,11 @@ ClusterClient::ClusterClient(const Target& target, NodeProcesses& cluster)
       served_last_(cluster.serving_nodes().front()) {
   spec_.guide = cluster.guide();
   spec_.access = cluster.access();
+  if (!spec_.running) return;
+  AdapterAbilities abilities = spec_.running->start();
+  spec_.operations = std::move(abilities.operations);
+  spec_.reads = std::move(abilities.reads);
+  spec_.declares_padding = abilities.padding;
 }
 
 ClientOptions ClusterClient::options_at(const nemesis::Node& node) const {

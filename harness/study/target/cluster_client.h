@@ -15,7 +15,7 @@ inline constexpr std::chrono::seconds check_request_timeout{2};
 
 class ClusterClient {
  public:
-  // The target's adapter, if it has one, must be running.
+  // Starts `target.client.running`, if it is set. Throws AdapterError.
   ClusterClient(const Target& target, NodeProcesses& cluster);
 
   const ClientSpec& spec() const { return spec_; }
