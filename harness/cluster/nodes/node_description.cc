@@ -47,9 +47,14 @@ std::vector<NodeVariables> variables_of(const Target& target, const std::vector<
 
 }  // namespace
 
-Target target_of_node(const Target& target, const std::string& node) {
-  return target_of_node(target, node,
-                        is_supervised(target, node) ? std::filesystem::read_symlink("/proc/self/exe") : "");
+Target target_of_node(Target target, const NodeVariables& node) {
+  if (!is_supervised(target, node.node)) return target_of_node(target, node.node, "");
+  for (Role& role : target.roles) {
+    std::string& program = (role.command.empty() ? target.command : role.command).front();
+    if (role.runs_on(node.node) && program.find("${") == std::string::npos)
+      program = find_executable(target, program, node.binary);
+  }
+  return target_of_node(target, node.node, std::filesystem::read_symlink("/proc/self/exe"));
 }
 
 Target other_version_of(const Target& target) {
@@ -105,12 +110,7 @@ std::vector<NodeDescription> describe_nodes(const Target& target, const std::vec
     if (target.image) node.sandbox.container = std::make_shared<Container>(target, program);
     node.data = variables.data;
     node.folder = node.data.parent_path();
-    for (const Role& role : target.roles) {  // so that a missing program is reported before any node starts
-      if (role.runs_on(variables.node))
-        find_executable(target, substitute((role.command.empty() ? target.command : role.command)[0], variables),
-                        program);
-    }
-    const Target own = target_of_node(target, variables.node);
+    const Target own = target_of_node(target, variables);
     node.executable = find_executable(target, substitute(own.command[0], variables), program);
     node.variables = variables;
     node.endpoint = substitute(own.endpoint, variables);

@@ -49,7 +49,8 @@ void NodeProcesses::launch_one(Node& node) {
     const std::lock_guard lock(mutex_);
     return std::tuple(node.variables, node.joined, node.other, std::exchange(node.prepared, true));
   }();
-  const Target target = target_of_node(other ? *other_ : target_, node.name());
+  if (other && !target_.image) variables.binary = find_executable(target_, other_->binary, variables.binary);
+  const Target target = target_of_node(other ? *other_ : target_, variables);
   std::filesystem::path executable = description.executable;
   std::vector<std::string> arguments;
   if (const auto& container = description.sandbox.container) {
@@ -58,7 +59,6 @@ void NodeProcesses::launch_one(Node& node) {
     executable = substitute(target.command[0], variables);
     arguments = image.arguments;
   } else if (other) {
-    variables.binary = find_executable(target_, target.binary, variables.binary);
     executable = find_executable(target, substitute(target.command[0], variables), variables.binary);
   }
   prepare_node(node, target, variables, !prepared);

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/spec/target/probe_spec.h"
-#include "nemesis/plan/description.h"
+#include "nemesis/plan/range.h"
 
 namespace ordeal::harness {
 
