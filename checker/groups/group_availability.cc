@@ -13,19 +13,29 @@ void GroupAvailability::observe(const Event& event) {
     const bool health_changed = health_.observe(event);
     if (health_changed) keys_.end_streaks();
     if (health_changed) backoff_.observe(event);
-    if (health_changed || topology_.observe(event)) ++revision_;
+    const bool topology_changed = topology_.observe(event);
+    if (topology_changed) recent_holders_.clear();
+    if (health_changed || topology_changed) ++revision_;
     return;
   }
   if (!is_under_load_ || event.type == EventType::invoke) return;
   const bool is_write = !only_observes(event.f);
   if (health_.problems().empty()) keys_.observe(event, is_write, was_served(event));
   if (!is_write || was_declined(event)) return;
-  const Group* group = event.key ? topology_.holder_of(*event.key) : nullptr;
+  const Group* group = event.key ? holder_of(*event.key) : nullptr;
   if (!was_served(event)) return count_failure(group, event);
   ++served_;
   if (!doubtful_.empty()) doubtful_.erase(group != nullptr ? group->name : "");
   if (const auto streak = streaks_.find(group != nullptr ? group->name : ""); streak != streaks_.end())
     streak->second.outage.failures = 0;
+}
+
+const Group* GroupAvailability::holder_of(const std::string& key) {
+  constexpr std::size_t most_keys = 1 << 14;
+  if (recent_holders_.size() > most_keys) recent_holders_.clear();
+  const auto [holder, is_new] = recent_holders_.try_emplace(key);
+  if (is_new) holder->second = topology_.holder_of(key);
+  return holder->second;
 }
 
 void GroupAvailability::count_failure(const Group* group, const Event& completion) {

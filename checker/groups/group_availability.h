@@ -37,12 +37,14 @@ class GroupAvailability {
     std::uint64_t revision = 0;  // at which `healthy` was computed
   };
 
+  const Group* holder_of(const std::string& key);
   void count_failure(const Group* group, const Event& completion);
   std::optional<LastingMajority> healthy_nodes(const std::vector<Quorum>& quorums);
 
   const std::chrono::nanoseconds within_;
   bool is_under_load_ = false;
   Topology topology_;
+  std::unordered_map<std::string, const Group*> recent_holders_;  // by key; saves the search among ranges
   ClusterHealth health_{{}};
   std::uint64_t revision_ = 1;  // of both
   KeyOutages keys_;
