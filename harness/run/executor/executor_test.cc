@@ -154,6 +154,14 @@ TEST_F(Execution, BlamesAStuckClientOrWatchOnlyWhileOthersAreServed) {
   }
 }
 
+TEST_F(Execution, RetriesAWriteAtTheLeaderUnlessThatIsCutOffFromEveryMajority) {
+  nodes_.rejecting = {"n1"};
+  for (const auto& [others, retries_at_leader] : {std::pair("F", 1), {"[F, G]", 0}}) {
+    execute(fmt::format("{{cut: {{as: c, between: L, and: {}}}}}, {{invoke: {{at: F, write: 1}}}}", others));
+    EXPECT_EQ(std::ranges::count(nodes_.actions, "write at n2"), retries_at_leader) << others;
+  }
+}
+
 TEST_F(Execution, FindsWhatARestartHasChangedUnlessARequestMayHaveDoneIt) {
   using enum Verdict;
   using enum checker::EventType;

@@ -78,7 +78,8 @@ void describe_capture(Keys& keys, Capture& capture) {
 
 void describe_captures(Keys& keys, std::vector<Capture>& captures) {
   const auto capture = a_section<Capture>(describe_capture);
-  const Given map = keys.add("capture", map_shape(capture), "[Values](target.md#captured-values) to take from the response");
+  const Given map =
+      keys.add("capture", map_shape(capture), "[Values](target.md#captured-values) to take from the response");
   if (!map) return;
   for (const Entry& entry : entries_of(*map, "specify names and JSON fields, such as token: /auth/token"))
     captures.emplace_back(capture.read(setting_of(*map, entry))).name = entry.key;
