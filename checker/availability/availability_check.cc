@@ -10,6 +10,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "checker/availability/adapter_backlog.h"
 #include "checker/availability/cluster_health.h"
 #include "checker/availability/key_outages.h"
 #include "checker/availability/served.h"
@@ -89,6 +90,7 @@ struct AvailabilityCheck::State {
   nanoseconds longest_while_well{0};
   std::map<std::string, nanoseconds> causes;
   std::optional<Breach> worst;
+  AdapterBacklog backlog;
   TcpBackoff backoff{within};
   bool is_certain = false;  // that TCP does not explain a breach
 
@@ -223,6 +225,7 @@ struct AvailabilityCheck::State {
   }
 
   void client_event(const Event& event) {
+    backlog.observe(event);
     // The nodes that hold a key are unknown, so a single key must be served only while all nodes are healthy.
     if (expected && event.type != EventType::invoke && health.problems().empty())
       keys.observe(event, is_write(event), was_served(event));
@@ -294,7 +297,7 @@ Finding AvailabilityCheck::finding() const {
     finding.details.push_back(faults.empty()
                                   ? "no fault stopped a node or cut a link between nodes during the outage"
                                   : fmt::format("faults active during the outage: {}", fmt::join(faults, ", ")));
-    return finding;
+    return seen.backlog.qualify(finding, seen.worst->from, seen.worst->to);
   }
   if (const std::optional<KeyOutage>& outage = seen.keys.longest()) {
     const std::string sentence = fmt::format(
@@ -303,7 +306,7 @@ Finding AvailabilityCheck::finding() const {
         outage->of_writes ? "write" : "read", outage->key, seconds(outage->length()), seconds(outage->from),
         seconds(outage->to), outage->error, seconds(seen.within));
     if (outage->length() > seen.within)
-      return {.check = finding.check, .verdict = Verdict::unavailable, .summary = sentence};
+      return seen.backlog.qualify({finding.check, Verdict::unavailable, sentence}, outage->from, outage->to);
     finding.details.push_back(sentence);
   }
   if (seen.writes == 0) return skipped_finding(finding.check, "no client attempted a write under load");

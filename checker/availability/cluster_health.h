@@ -50,6 +50,7 @@ class ClusterHealth {
   std::vector<LastingMajority> islands(const std::vector<std::string>& nodes);
 
   const std::vector<HealthProblem>& problems() const { return problems_; }
+  bool knows_voters() const { return voters_known_; }
 
  private:
   std::size_t number_of(const std::string& node);

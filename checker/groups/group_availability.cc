@@ -19,6 +19,7 @@ void GroupAvailability::observe(const Event& event) {
     return;
   }
   if (!is_under_load_ || event.type == EventType::invoke) return;
+  backlog_.observe(event);
   const bool is_write = !only_observes(event.f);
   if (health_.problems().empty()) keys_.observe(event, is_write, was_served(event));
   if (!is_write || was_declined(event)) return;
@@ -80,12 +81,13 @@ std::optional<LastingMajority> GroupAvailability::healthy_nodes(const std::vecto
 Finding GroupAvailability::finding() const {
   const auto in_seconds = [](std::chrono::nanoseconds time) { return std::chrono::duration<double>(time).count(); };
   const auto unavailable = [&](const KeyOutage& outage, const std::string& what, const std::string& although) {
-    return Finding{
+    const Finding finding{
         "availability", Verdict::unavailable,
         fmt::format("no {}{} succeeded for {:.1f} s, from {:.3f} s to {:.3f} s, although {} (last error: {}; the limit "
                     "is {:.1f} s)",
                     outage.of_writes ? "write" : "read", what, in_seconds(outage.length()), in_seconds(outage.from),
                     in_seconds(outage.to), although, outage.error, in_seconds(within_))};
+    return backlog_.qualify(finding, outage.from, outage.to);
   };
   const Streak& worst = longest_.outage.length() > within_ || doubtful_.empty() ? longest_ : doubtful_.begin()->second;
   if (const KeyOutage& outage = worst.outage; outage.length() > within_) {
@@ -96,10 +98,14 @@ Finding GroupAvailability::finding() const {
   if (const auto& outage = keys_.longest(); outage && outage->length() > within_)
     return unavailable(*outage, " of key " + outage->key, "no fault was active and other keys were served");
   if (served_ + failed_ == 0) return skipped_finding("availability", "no client attempted a write under load");
-  return {"availability", served_ > 0 ? Verdict::valid : Verdict::not_exercised,
-          fmt::format("the longest outage of a group with healthy quorums was {:.1f} s; {} of {} failed writes had no "
-                      "such quorums or went to another node",
-                      in_seconds(longest_.outage.length()), excused_, failed_)};
+  Finding finding{
+      "availability", served_ > 0 ? Verdict::valid : Verdict::not_exercised,
+      fmt::format("the longest outage of a group with healthy quorums was {:.1f} s; {} of {} failed writes had no "
+                  "such quorums or went to another node",
+                  in_seconds(longest_.outage.length()), excused_, failed_)};
+  if (excused_ > 0 && !health_.knows_voters())
+    finding.not_checked.emplace_back("outages were not checked after an action that could not be undone");
+  return finding;
 }
 
 }  // namespace ordeal::checker

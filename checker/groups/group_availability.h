@@ -12,6 +12,7 @@
 
 #pragma once
 
+#include "checker/availability/adapter_backlog.h"
 #include "checker/availability/cluster_health.h"
 #include "checker/availability/key_outages.h"
 #include "checker/availability/tcp_backoff.h"
@@ -50,6 +51,7 @@ class GroupAvailability {
   KeyOutages keys_;
   std::unordered_map<std::string, Streak> streaks_;
   Streak longest_;
+  AdapterBacklog backlog_;
   TcpBackoff backoff_{within_};
   std::map<std::string, Streak> doubtful_;  // outages that TCP explains if their group serves again
   std::uint64_t served_ = 0, failed_ = 0, excused_ = 0;

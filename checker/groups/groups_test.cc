@@ -81,6 +81,42 @@ TEST(TcpBackoff, ExcusesOnlyAnOutageThatFollowsALongPartitionAndEndsInTime) {
   }
 }
 
+TEST(AdapterBacklog, ExcusesOnlyTheOutageDuringWhichTheAdapterWasBusy) {
+  for (const int busy_at : {5, 30, 50}) {
+    const auto verdict_of = [&](auto&& check) {
+      check.observe(
+          group_event({.name = "all", .members = {"n1"}, .quorum = 1, .is_role = true, .serves_clients = true}));
+      check.begin({});
+      for (int second = 0; second < 60; ++second) {
+        const bool fails = second == busy_at || (second >= 20 && second < 40);
+        Event completion = returns(second, 0, "write", "n1", fails ? EventType::fail : EventType::ok);
+        if (second == busy_at) completion.error = "adapter-busy";
+        check.observe(calls(second, 0, "write", "n1"));
+        check.observe(completion);
+      }
+      return check.finding().verdict;
+    };
+    const Verdict expected = busy_at == 30 ? Verdict::not_exercised : Verdict::unavailable;
+    EXPECT_EQ(verdict_of(GroupAvailability(std::chrono::seconds(10))), expected) << busy_at;
+    EXPECT_EQ(verdict_of(AvailabilityCheck({.nodes = {"n1"}})), expected) << busy_at;
+  }
+}
+
+TEST(GroupAvailability, WarnsOfTheOutagesThatAFailedUndoExcuses) {
+  GroupAvailability check(std::chrono::seconds(10));
+  for (const Group& group : example_groups()) check.observe(group_event(group));
+  check.begin({});
+  check.observe(returns(1, 0, "write", "n1", EventType::ok));
+  EXPECT_THAT(check.finding().not_checked, testing::IsEmpty());
+  Event failed_undo = healed(2, "action", 1);
+  Map fields = *failed_undo.value.get_if<Map>();
+  fields.emplace_back("voters", Value());
+  failed_undo.value = fields;
+  check.observe(failed_undo);
+  check.observe(returns(3, 0, "write", "n1", EventType::fail));
+  EXPECT_THAT(check.finding().not_checked, testing::ElementsAre(testing::HasSubstr("could not be undone")));
+}
+
 TEST(Topology, KnowsNoHolderWhileTwoGroupsClaimAKey) {
   Topology topology;
   Group parent = example_groups().back();

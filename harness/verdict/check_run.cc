@@ -181,12 +181,7 @@ class FinalCheck {
       finding.verdict = Verdict::valid;
       finding.skipped = true;
     }
-    if (kind == CheckKind::availability && finding.verdict == Verdict::unavailable &&
-        out_.results.errors.contains("adapter-busy")) {
-      finding.verdict = Verdict::not_exercised;
-      finding.summary.insert(
-          0, "the adapter could not keep up with its requests, so this proves nothing (lower the rate): ");
-    }
+
     // Many clients cannot recognize an impossible reply, so the absence of one is not worth a line.
     if (kind == CheckKind::replies && finding.verdict == Verdict::valid) return;
     add_result(result);
