@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include "checker/models/multi_register.h"
 
 namespace ordeal::checker {
@@ -21,7 +22,7 @@ using FailedSwaps = std::unordered_set<std::uint64_t>;  // the calls of the cas 
 // Shows the observer each call and each successful operation among the first events, and adds to `failed`.
 template <typename Observer>
 std::optional<InitialValue> seen_by(Observer observer, EventSource& source, FailedSwaps& failed) {
-  std::unordered_map<Process, std::optional<CompactEvent>> open;  // entries stay, which saves an allocation per call
+  boost::unordered_flat_map<Process, std::optional<CompactEvent>> open;
   std::size_t seen = 0;
   source.rewind();
   for (std::span<const CompactEvent> batch = source.next(); !batch.empty() && seen < enough_events;
@@ -180,7 +181,7 @@ class Begins {
   Vocabulary& vocabulary_;
   FailedSwaps failed_swaps_;
   std::unordered_map<std::string, KeyId> names_;  // keys of registers that are named within a value
-  std::unordered_map<KeyId, Object> objects_;
+  boost::unordered_flat_map<KeyId, Object> objects_;
   Votes votes_;
 };
 

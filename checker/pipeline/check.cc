@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <new>
+#include <unordered_set>
 #include "checker/formats/derived/derived_stream.h"
 #include "checker/models/multi_register.h"
 #include "checker/pipeline/catalogue.h"
@@ -46,7 +47,7 @@ std::string feed_validated(ObjectCheck& check, HistoryStream& history, const Lin
   constexpr std::uint64_t limit_interval = 4096;  // events
   Vocabulary& vocabulary = history.vocabulary();
   OpenCalls calls(vocabulary);
-  std::set<KeyId> keys;
+  std::unordered_set<KeyId> keys;
   std::uint64_t index = 0;
   const auto validate = [&](const auto& event, KeyId key, Verb f) {
     index = event.index;

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <stdexcept>
 #include <unordered_map>
 #include <unordered_set>
@@ -265,7 +264,7 @@ class SetCheck final : public ObjectCheck {
   }
 
   SetOptions options_;
-  std::map<SetKey, Set> sets_;
+  std::unordered_map<SetKey, Set> sets_;
   std::unordered_map<Process, Open> open_;
   std::vector<SetViolation> wrong_;               // phantoms and duplicates, in the order in which they were noticed
   std::vector<std::pair<SetKey, Value>> missed_;  // elements, in the order in which they were first missed

@@ -84,6 +84,7 @@ void Durations::add(const Durations& others) {
 
 nanoseconds Durations::quantile(double quantile) const {
   if (count_ == 0) return nanoseconds(0);
+  if (quantile >= 1) return max_;
   if (!values_.empty()) {
     std::vector<nanoseconds> values = values_;
     return quantile_of(values, quantile);

@@ -14,6 +14,7 @@ namespace ordeal::checker {
 namespace {
 
 constexpr std::size_t largest_batch = 1024;
+constexpr std::size_t max_kept_bytes = std::size_t{4} << 20;
 
 }  // namespace
 
@@ -39,16 +40,20 @@ void JsonLinesStream::count_scanned(const CompactEvent& event, std::string_view 
   counted_->observe(event, vocabulary_, JsonScanner::time_in(line), may_have_error ? JsonScanner::error_in(line) : "");
 }
 
+void JsonLinesStream::consume_event(std::size_t bytes, std::uint64_t index) {
+  reader_.consume(bytes);
+  ++lines_;
+  ++events_;
+  next_index_ = index + 1;
+}
+
 bool JsonLinesStream::scan(CompactEvent& event) {
   const char* const begin = reader_.available().data();
   const char* const end = scanner_.scan(begin, event);
   if (end == nullptr) return false;
   if (event.index == 0) event.index = next_index_;  // 0 stands for a missing index, too
   if (is_uncounted(events_)) count_scanned(event, {begin, end});
-  reader_.consume(static_cast<std::size_t>(end - begin));
-  ++lines_;
-  ++events_;
-  next_index_ = event.index + 1;
+  consume_event(static_cast<std::size_t>(end - begin), event.index);
   return true;
 }
 
@@ -72,7 +77,19 @@ Event JsonLinesStream::parse_here(std::string_view line) {
   return parse_json_line(cursor, next_index_, unread_);
 }
 
+std::optional<Event> JsonLinesStream::scan_in_full() {
+  std::optional<Event> event(std::in_place);
+  const char* const begin = reader_.available().data();
+  const char* const end = JsonScanner::scan_in_full(begin, *event);
+  if (end == nullptr) return std::nullopt;
+  if (event->index == 0) event->index = next_index_;
+  if (is_uncounted(events_)) counted_->observe(*event);
+  consume_event(static_cast<std::size_t>(end - begin), event->index);
+  return event;
+}
+
 std::optional<Event> JsonLinesStream::parse(bool may_grow) {
+  if (std::optional<Event> event = scan_in_full()) return event;
   while (true) {
     const std::string_view rest = reader_.available();
     const std::size_t empty_lines = std::min(rest.find_first_not_of('\n'), rest.size());
@@ -120,14 +137,22 @@ const PlainTransaction* JsonLinesStream::next_transaction(Vocabulary& vocabulary
         .index = transaction_.index, .process = transaction_.process, .f = verb::txn, .type = transaction_.type};
     counted_->observe(event, vocabulary_, std::chrono::nanoseconds(transactions_.time()), transactions_.error());
   }
-  reader_.consume(static_cast<std::size_t>(end - begin));
-  ++lines_;
-  ++events_;
-  next_index_ = transaction_.index + 1;
+  consume_event(static_cast<std::size_t>(end - begin), transaction_.index);
   return &transaction_;
 }
 
+std::span<const CompactEvent> JsonLinesStream::skip_over(const KeptBatch& kept) {
+  while (reader_.offset() < kept.offset && (!reader_.available().empty() || reader_.more()))
+    reader_.consume(std::min<std::size_t>(reader_.available().size(), kept.offset - reader_.offset()));
+  lines_ = kept.lines;
+  events_ = kept.events;
+  next_index_ = kept.next_index;
+  return kept.batch;
+}
+
 std::span<const CompactEvent> JsonLinesStream::next() {
+  const std::uint64_t offset = reader_.offset();
+  if (const auto kept = kept_.find(offset); kept != kept_.end()) return skip_over(kept->second);
   std::size_t size = 0;
   while (size < largest_batch) {
     if (scan(batch_[size])) {
@@ -138,6 +163,9 @@ std::span<const CompactEvent> JsonLinesStream::next() {
     if (!event) break;
     if (event->process != nemesis_process) batch_[size++] = compacted(*event);
   }
+  const std::size_t kept_bytes = (kept_.size() + 1) * largest_batch * sizeof(CompactEvent);
+  if (size == largest_batch && kept_bytes <= std::min(max_kept_bytes, memory_.bytes() / 32))
+    kept_.emplace(offset, KeptBatch{batch_, reader_.offset(), lines_, events_, next_index_});
   return {batch_.data(), size};
 }
 

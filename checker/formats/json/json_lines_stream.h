@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include <map>
 #include "checker/formats/event_fields.h"
 #include "checker/formats/history_stream.h"
 #include "checker/formats/json/json_scanner.h"
@@ -40,6 +41,14 @@ class JsonLinesStream final : public HistoryStream {
   void count_while_reading() { counted_.emplace(); }
 
  private:
+  struct KeptBatch {
+    std::vector<CompactEvent> batch;
+    std::uint64_t offset, lines, events, next_index;  // after its last line
+  };
+
+  std::span<const CompactEvent> skip_over(const KeptBatch& kept);
+  std::optional<Event> scan_in_full();
+  void consume_event(std::size_t bytes, std::uint64_t index);
   HistoryStatistics read_statistics() override;
   bool is_uncounted(std::uint64_t event) const { return counted_ && counted_->events() == event; }
   void count_scanned(const CompactEvent& event, std::string_view line);
@@ -57,6 +66,8 @@ class JsonLinesStream final : public HistoryStream {
   JsonTransactions transactions_;
   PlainTransaction transaction_;
   std::vector<CompactEvent> batch_;
+  // The start of a history is read three times: for its model, its initial value and the check. It is parsed once.
+  std::map<std::uint64_t, KeptBatch> kept_;  // by the offset of its first line
   // What was consumed so far; the index for an event without one.
   std::uint64_t lines_ = 0, events_ = 0, next_index_ = 0;
   // The warning about a last line that was cut short; kept, as each reading finds it again.

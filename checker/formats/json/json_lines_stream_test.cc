@@ -356,5 +356,37 @@ TEST(JsonTransactions, MeanWhatTheParserSaysOrAreLeftToIt) {
   }
 }
 
+TEST(JsonLinesStream, ContinuesAtTheRightLineAfterBatchesThatItHasReadBefore) {
+  std::string text;
+  for (int value = 0; value < 2500; ++value)
+    text += R"({"process":1,"type":"invoke","f":"write","value":)" + std::to_string(value) + "}\n\n";
+  const History expected = read_json_lines(text, "h").events;
+  TextBytes bytes(text);
+  JsonLinesStream stream(bytes, "h", 1000);
+  for (int pass = 0; pass < 3; ++pass, stream.rewind()) EXPECT_EQ(events_of(stream), expected);
+  const std::size_t skipped = stream.next().size();
+  EXPECT_EQ(stream.next_in_full(), expected.at(skipped));
+  EXPECT_EQ(stream.next().front().index, skipped + 1);
+}
+
+TEST(JsonScanner, ReadsEveryFieldOfAnAcceptedLineAsTheParserDoes) {
+  const std::string start = R"({"index":13,"time":1253100400,"process":3,"type":"fail","f":"add")";
+  int accepted = 0;
+  for (const char* rest : {R"(,"key":"7","value":-41,"node":"n2","error":"x"})", R"(,"value":"a"})",
+                           R"(,"key":"","value":null,"node":"","error":""})"}) {
+    const std::string original = start + rest;
+    for (std::size_t change = 0; change < original.size() * 256; ++change) {
+      std::string line = original + "\n";
+      line[change / 256] = static_cast<char>(change % 256);
+      const std::string padded = line + std::string(PieceReader::padding, '\0');
+      Event event;
+      if (JsonScanner::scan_in_full(padded.data(), event) == nullptr) continue;
+      ++accepted;
+      ASSERT_EQ(History{event}, read_json_lines(line, "h").events) << line;
+    }
+  }
+  EXPECT_GT(accepted, 1000);
+}
+
 }  // namespace
 }  // namespace ordeal::checker

@@ -56,6 +56,39 @@ bool take_type(const char*& at, EventType& type) {
   return true;
 }
 
+bool take_text(const char*& at, std::string& text) {
+  const char* const end = end_of_string(at);
+  if (end == nullptr) return false;
+  text.assign(at, end);
+  at = end + 1;
+  return true;
+}
+
+bool take_scalar(const char*& at, Value& value) {
+  if (take(at, "null")) return true;
+  if (std::string text; take(at, "\"")) {
+    if (!take_text(at, text)) return false;
+    value = std::move(text);
+    return true;
+  }
+  const std::int64_t sign = take(at, "-") ? -1 : 1;
+  std::uint64_t number = 0;
+  at = scan_digits(at, number);
+  value = sign * static_cast<std::int64_t>(number);
+  return at != nullptr;
+}
+
+// Everything before the name of the operation.
+template <typename AnyEvent>
+bool take_start(const char*& at, AnyEvent& event) {
+  std::uint64_t process = 0;
+  if (!take(at, "{\"index\":") || (at = scan_digits(at, event.index)) == nullptr) return false;
+  if (!take(at, ",\"time\":") || (at = skip_digits(at)) == nullptr) return false;
+  if (!take(at, ",\"process\":") || (at = scan_digits(at, process)) == nullptr) return false;
+  event.process = static_cast<Process>(process);
+  return take(at, ",\"type\":\"") && take_type(at, event.type) && take(at, ",\"f\":\"");
+}
+
 }  // namespace
 
 const char* JsonScanner::scan_f(const char* at, Verb& f) {
@@ -136,18 +169,12 @@ const char* JsonScanner::scan_value(const char* at, CompactEvent& event) {
   return at != nullptr && *at == ']' ? at + 1 : nullptr;
 }
 
-const char* JsonScanner::scan(const char* at, CompactEvent& event) {
-  std::uint64_t process = 0;
+[[gnu::flatten]] const char* JsonScanner::scan(const char* at, CompactEvent& event) {
   event.key = no_key;
   event.value = Atom();
   event.second = Atom::absent();
   event.mismatch = false;
-  if (!take(at, "{\"index\":") || (at = scan_digits(at, event.index)) == nullptr) return nullptr;
-  if (!take(at, ",\"time\":") || (at = skip_digits(at)) == nullptr) return nullptr;
-  if (!take(at, ",\"process\":") || (at = scan_digits(at, process)) == nullptr) return nullptr;
-  event.process = static_cast<Process>(process);
-  if (!take(at, ",\"type\":\"") || !take_type(at, event.type)) return nullptr;
-  if (!take(at, ",\"f\":\"") || (at = scan_f(at, event.f)) == nullptr) return nullptr;
+  if (!take_start(at, event) || (at = scan_f(at, event.f)) == nullptr) return nullptr;
   if (take(at, ",\"key\":\"") && (at = scan_key(at, event.key)) == nullptr) return nullptr;
   if (take(at, ",\"value\":") && (at = scan_value(at, event)) == nullptr) return nullptr;
   if (take(at, ",\"node\":\"")) {
@@ -161,6 +188,18 @@ const char* JsonScanner::scan(const char* at, CompactEvent& event) {
     at = end + 1;
   }
   return at[0] == '}' && at[1] == '\n' ? at + 2 : nullptr;
+}
+
+const char* JsonScanner::scan_in_full(const char* at, Event& event) {
+  const char* const begin = at;
+  if (!take_start(at, event) || !take_text(at, event.f)) return nullptr;
+  if (event.f.empty() || event.f == "cas" || canonical_function(event.f) != event.f) return nullptr;
+  if (take(at, ",\"key\":\"") && !take_text(at, event.key.emplace())) return nullptr;
+  if (take(at, ",\"value\":") && !take_scalar(at, event.value)) return nullptr;
+  if (take(at, ",\"node\":\"") && !take_text(at, event.node)) return nullptr;
+  if (take(at, ",\"error\":\"") && !take_text(at, event.error)) return nullptr;
+  event.time = time_in({begin, at});
+  return take(at, "}\n") ? at : nullptr;
 }
 
 [[gnu::flatten]] std::chrono::nanoseconds JsonScanner::time_in(std::string_view line) {

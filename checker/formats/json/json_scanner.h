@@ -28,6 +28,9 @@ class JsonScanner {
   // byte must end the text, and PieceReader::padding bytes from there on must be readable.
   const char* scan(const char* at, CompactEvent& event);
 
+  // Like scan(), but fills a default-constructed Event and needs no vocabulary. Also rejects every cas.
+  static const char* scan_in_full(const char* at, Event& event);
+
   // The fields that a CompactEvent lacks, from a line that scan() accepts.
   static std::chrono::nanoseconds time_in(std::string_view line);
   static std::string_view error_in(std::string_view line);
