@@ -16,6 +16,8 @@ std::string agent_command_line() {
       "else echo send; mkdir -p \"$cache/$sum\" && head -c \"$size\" > \"$file.$$\" && chmod 700 \"$file.$$\" && "
       "test \"$(sha256sum < \"$file.$$\")\" = \"$sum  -\" && mv \"$file.$$\" \"$file\" || "
       "{ rm -f \"$file.$$\"; exit 1; }; fi; "
+      "case $path in */lib/ordeal/*.so.*) set -- \"$@\" \"$file\"; echo \"have $file\"; continue;; esac; "
+      "test $# = 0 || test \"$file\" = \"$path\" || ln -sf \"$@\" \"$cache/$sum/\"; "
       "ldd \"$file\" 2>&1 < /dev/null | grep \"not found\" | while read -r line; do echo \"lacks $line\"; done; "
       "echo \"have $file\"; agent=${agent:-$file}; "
       "done; "

@@ -18,6 +18,8 @@ namespace ordeal::harness {
 //   ...
 //   harness    run                             the first program becomes the agent
 //
+// The libraries of the portable archive are offered first, and are linked into the directory of each copied program.
+//
 // The shell waits for the agent and then calls `agent --undo`, since the agent may have been killed. The command line
 // contains no text of a user, because every login shell must read it the same way.
 std::string agent_command_line();

@@ -105,7 +105,7 @@ void HostConnection::install(const std::vector<CopiedProgram>& programs) {
         if (line == "send") send(program);
         if (line.starts_with("lacks ")) lacking += fmt::format("\n  | {}: {}", program.file.native(), line.substr(6));
       }
-      programs_.emplace_back(line.substr(5));
+      if (!program.is_library) programs_.emplace_back(line.substr(5));
     }
     if (!lacking.empty()) {
       throw ClusterError(

@@ -30,6 +30,7 @@ namespace ordeal::harness {
 struct CopiedProgram {
   std::filesystem::path file;
   std::string sha256;
+  bool is_library = false;  // libraries precede the programs
 };
 
 // The beginning of every ssh command: the program, and the file that $ORDEAL_SSH_CONFIG names.

@@ -19,6 +19,20 @@ CopiedProgram program_at(const std::filesystem::path& file) {
   return {.file = std::filesystem::absolute(file), .sha256 = sum};
 }
 
+// The libraries that the portable archive includes, if any, and then ordeal itself.
+std::vector<CopiedProgram> own_files() {
+  const std::filesystem::path program = std::filesystem::read_symlink("/proc/self/exe");
+  std::vector<CopiedProgram> files;
+  std::error_code absent;
+  for (const std::filesystem::path& file :
+       std::filesystem::directory_iterator(program.parent_path().parent_path() / "lib/ordeal", absent)) {
+    if (file.filename().string().find(".so.") != std::string::npos)
+      files.emplace_back(program_at(file)).is_library = true;
+  }
+  files.push_back(program_at(program));
+  return files;
+}
+
 // Each host needs an address of its own: nodes reach each other by these addresses, and partitions block them.
 void require_apart(const Hosts& hosts) {
   for (const HostOfNode& host : hosts) {
@@ -34,7 +48,7 @@ void require_apart(const Hosts& hosts) {
 Hosts connect_hosts(const Plan& plan, const std::string& target_yaml, const NodeSetup& setup) {
   Hosts hosts;
   if (plan.hosts.empty()) return hosts;
-  std::vector<CopiedProgram> programs{program_at(std::filesystem::read_symlink("/proc/self/exe"))};
+  std::vector<CopiedProgram> programs = own_files();
   for (const std::string& binary : setup.binaries) programs.push_back(program_at(binary));
   const boost::json::object hello{{"plan", to_yaml(plan)}, {"target", target_yaml}, {"setup", to_json(setup)}};
   // Starts all logins first, since each takes a while.

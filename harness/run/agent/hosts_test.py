@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any, Callable, Optional
 
 ORDEAL = Path(sys.argv[1] if len(sys.argv) > 1 else "ordeal").resolve()
+LIBRARIES = [file.name for file in ORDEAL.parent.parent.glob("lib/ordeal/*")]  # of the portable archive
 WORLD = Path(os.environ.get("HOSTS_WORLD", "/nowhere"))
 PROGRAMS = ["/usr/sbin/sshd", "ssh", "ssh-keygen", "ip", "nsenter", "unshare", "iptables-save"]
 os.environ["PATH"] += ":/usr/sbin:/sbin"  # not in the PATH of an ordinary user
@@ -219,7 +220,7 @@ exec /usr/sbin/sshd -D -e -f {config}"""
         left += [str(path) for path in all_below(self.folder / "tmp")]
         for home in ("home", "guest"):
             left += [str(path) for path in all_below(self.folder / home)
-                     if path.is_file() and path.name not in (ORDEAL.name, "raftd")]
+                     if path.is_file() and path.name not in (ORDEAL.name, "raftd", *LIBRARIES)]
         return left
 
 
@@ -466,6 +467,18 @@ command: [sh, -c, 'echo x >{file}; exec "$@"', sh, "${{binary}}", "--id=${{id}}"
         run("ip", "route", "add", host.private_address, "via", host.address)
         self.addCleanup(run, "ip", "route", "delete", host.private_address)
         self.assertIn(self.start(plan).wait(), (0, 2), self.printed())
+        self.await_nothing_left()
+
+    def test_the_agent_loads_the_copied_libraries_only_if_it_comes_from_the_archive(self) -> None:
+        ordeal = self.start_cut_off()
+        mapped = ""
+        for process in HOSTS[0].processes():
+            with contextlib.suppress(OSError):
+                mapped += Path(f"/proc/{process}/maps").read_text()
+        ordeal.kill()
+        ordeal.wait()
+        copied = {"/.cache/ordeal/" in line for line in mapped.splitlines() if "libspdlog" in line}
+        self.assertEqual(copied, {bool(LIBRARIES)})
         self.await_nothing_left()
 
     def test_a_library_that_a_host_lacks_is_named(self) -> None:
