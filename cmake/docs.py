@@ -62,10 +62,10 @@ def output_of(ordeal: str, *arguments: str) -> str:
 def help_sections(ordeal: str, *command: str) -> str:
     """One section for each command, such as `run` or `plan check`, that has no subcommands."""
     text = output_of(ordeal, *command, "--help").strip()
-    listing = re.search(r"(?i)commands:\n((?:.+\n?)+)", text)
-    if not listing:
+    names = re.findall(r"(?m)^  ([a-z]+)  ", text) if "SUBCOMMAND" in text else []
+    if not names:
         return f"## ordeal {' '.join(command)}\n\n```text\n{text}\n```\n\n"
-    return "".join(help_sections(ordeal, *command, name) for name in re.findall(r"(?m)^  ([a-z]+)", listing[1]))
+    return "".join(help_sections(ordeal, *command, name) for name in names)
 
 
 def regenerated(text: str, ordeal: str) -> str:

@@ -10,6 +10,7 @@
 #include "harness/batch/run_batch.h"
 #include "harness/record/results/results_json.h"
 #include "harness/run/process/outlive_readers.h"
+#include "harness/run/process/program.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
 
@@ -35,6 +36,7 @@ class SuiteTable {
     std::fflush(stdout);
     if (suite_.json && outcome.results) results_.push_back(to_json(*outcome.results));
     if (is_expected || (outcome.end == RunEnd::skipped && suite_.may_skip)) return;
+    if (outcome.results && (to_read_.empty() || outcome.status == RunStatus::failed)) to_read_ = directory;
     code_ = worse(code_, worse(ExitCode::inconclusive, exit_code_of(outcome.status)));
   }
 
@@ -50,6 +52,7 @@ class SuiteTable {
                skipped_, inconclusive > 0 ? fmt::format(", {} inconclusive", inconclusive) : "",
                errors > 0 ? ", " + counted(errors, "harness failure") : "");
     if (suite_.json) fmt::print(fmt::runtime(is_single_test(suite_) ? "{}\n" : "[{}]\n"), fmt::join(results_, ",\n"));
+    if (!suite_.json && !to_read_.empty()) print_next({"report", as_typed(to_read_)});
     const bool is_incomplete = missing > 0 || (runs == 0 && !suite_.is_matrix);
     return static_cast<int>(worse(code_, is_incomplete ? ExitCode::inconclusive : ExitCode::valid));
   }
@@ -77,6 +80,7 @@ class SuiteTable {
   std::vector<std::string> results_;  // as JSON
   std::map<RunStatus, std::size_t> counts_;
   std::set<std::string> mentioned_;
+  std::filesystem::path to_read_;  // a run with an unexpected result
   std::size_t skipped_ = 0;
   ExitCode code_ = ExitCode::valid;
 };

@@ -27,7 +27,7 @@ ordeal_test(ordeal_test
     tests/adapter_targets_test.cc tests/availability_test.cc tests/campaign_command_test.cc tests/deterministic_test.cc
     tests/etcd_test.cc tests/evidence_test.cc tests/global_flags_test.cc tests/interruption_test.cc
     tests/leader_only_test.cc tests/maelstrom_test.cc tests/ordeal_test.cc tests/released_test.cc
-    tests/topology_test.cc
+    tests/next_command_test.cc tests/topology_test.cc
     tests/scenario_command_test.cc tests/slurm_test.cc tests/targets_command_test.cc tests/upstream_test.cc
   DEFINE TEST_ADAPTER="${PROJECT_SOURCE_DIR}/harness/cluster/testdata/adapter.py"
     RELEASED="${CMAKE_CURRENT_SOURCE_DIR}/testdata/released"

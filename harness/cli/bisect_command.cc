@@ -13,6 +13,7 @@
 #include "harness/cli/subcommands.h"
 #include "harness/cluster/probes/probe_cache.h"
 #include "harness/run/process/outlive_readers.h"
+#include "harness/run/process/program.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/study/bisect/bisect_run.h"
 #include "harness/text/quantities.h"
@@ -80,7 +81,9 @@ int bisect(const BisectFlags& flags) {
   remember_interruptions();
   outlive_readers();
   const ProbeCache probe_cache;
-  return print_bisection(bisect_run(run, options));
+  const int code = print_bisection(bisect_run(run, options));
+  if (code == 0) print_next({"report", flags.run, "--bundle"});
+  return code;
 }
 
 }  // namespace

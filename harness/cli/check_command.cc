@@ -15,8 +15,10 @@
 #include "harness/cli/one_of.h"
 #include "harness/cli/subcommands.h"
 #include "harness/record/history/history_directory.h"
+#include "harness/record/results/exit_code.h"
 #include "harness/run/run_life.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/study/next_step.h"
 #include "harness/verdict/resources/machine.h"
 #include "os/log.h"
 
@@ -45,6 +47,7 @@ int check_run_directory(const CheckFlags& flags) {
   const auto tell = [&](const CheckedRun& judged) {
     for (const std::string& warning : judged.warnings) os::log_warning("{}", warning);
     print_results(judged, folder.report().string(), flags.json);
+    if (!flags.json) print_next(step_after(folder));
   };
   return check_and_report({.plan = plan, .target = target, .folder = folder}, {.tell = tell});
 }
@@ -53,6 +56,15 @@ int check_run_directory(const CheckFlags& flags) {
 bool is_run(const std::filesystem::path& path) {
   if (!std::filesystem::is_directory(path)) return false;
   return std::filesystem::exists(RunDirectory(path).plan()) || history_files_in(path).empty();
+}
+
+CommandArguments with_diagram(const CLI::App& app, const CheckFlags& flags) {
+  CommandArguments arguments{"check", "--svg", "violation.svg"};
+  arguments.insert(arguments.end(), flags.paths.begin(), flags.paths.end());
+  for (const CLI::Option* option : app.get_options([](const CLI::Option* one) { return !one->get_positional(); })) {
+    for (const std::string& value : option->results()) arguments.push_back(option->get_name() + "=" + value);
+  }
+  return arguments;
 }
 
 std::vector<std::string> models_to_choose() {
@@ -160,10 +172,13 @@ Action declare_check(CLI::App& app) {
              "  2    Inconclusive (unknown or not-exercised)\n"
              "  254  Usage error or malformed history\n"
              "  255  Harness failure");
-  return [flags] {
+  return [flags, &app] {
     for (const std::string& path : flags->paths) must_exist(path);
-    return flags->paths.size() == 1 && is_run(flags->paths.front()) ? check_run_directory(*flags)
-                                                                    : check_history(*flags);
+    if (flags->paths.size() == 1 && is_run(flags->paths.front())) return check_run_directory(*flags);
+    const int code = check_history(*flags);
+    if (code == static_cast<int>(ExitCode::violated) && !flags->json && flags->svg.empty())
+      print_next(with_diagram(app, *flags));
+    return code;
   };
 }
 

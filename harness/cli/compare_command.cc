@@ -20,6 +20,7 @@
 #include "harness/report/comparison.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
+#include "harness/run/process/program.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -113,6 +114,11 @@ int compare(const CompareFlags& flags) {
     code = worse(code, ExitCode::inconclusive);
   }
   fmt::print("{}", flags.json ? to_json(table) + "\n" : to_table(table));
+  const auto has_failed = [](const ComparedRun& row) {
+    return row.verdict == "invalid" || row.verdict == "unavailable";
+  };
+  if (const auto failed = std::ranges::find_if(table, has_failed); failed != table.end() && !flags.json)
+    print_next({"report", failed->folder});
   return static_cast<int>(code);
 }
 

@@ -12,6 +12,7 @@
 #include "harness/cli/subcommands.h"
 #include "harness/cluster/sandbox/sandbox.h"
 #include "harness/record/results/exit_code.h"
+#include "harness/run/process/program.h"
 
 namespace ordeal::harness {
 namespace {
@@ -39,6 +40,7 @@ int examine(bool json) {
     print_probes_json(probes);
   } else {
     print_probes_text(probes);
+    if (std::ranges::all_of(probes, &Probe::works)) print_next({"run", "quickstart"});
   }
   return static_cast<int>(std::ranges::all_of(probes, &Probe::works) ? ExitCode::valid : ExitCode::harness_failure);
 }

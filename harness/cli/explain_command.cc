@@ -13,6 +13,7 @@
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/outlive_readers.h"
 #include "harness/study/explain/explain_run.h"
+#include "harness/study/next_step.h"
 #include "harness/text/terminal_text.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
 #include "os/log.h"
@@ -54,6 +55,7 @@ int explain_failure(const ExplainFlags& flags) {
   for (const std::string& line : has_report ? results_in(folder).suspects : experiment_sentences(experiments))
     fmt::print("{}\n", for_terminal(line));
   if (has_report) fmt::print("\nreport       {}\n", as_typed(folder.report()));
+  print_next(step_after(folder));
   return static_cast<int>(needs_text(experiments).empty() && !is_conclusive(causality.curve) ? ExitCode::inconclusive
                                                                                              : ExitCode::valid);
 }

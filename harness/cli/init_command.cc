@@ -27,6 +27,7 @@
 #include "harness/spec/schema/shape.h"
 #include "harness/spec/schema/shell_word.h"
 #include "harness/spec/target/target.h"
+#include "harness/study/target/ci_files.h"
 #include "harness/study/target/library_example.h"
 #include "harness/study/target/starter_file.h"
 #include "os/log.h"
@@ -91,6 +92,42 @@ int write_example(const std::string& library, const fs::path& directory) {
   return static_cast<int>(ExitCode::valid);
 }
 
+// Writes nothing if one of the files exists with another content.
+void write_new_files(const std::vector<Written>& files, std::string_view advice) {
+  for (const Written& one : files) {
+    if (fs::exists(one.file) && read_file(one.file) != one.text) {
+      throw ConfigError(fmt::format("{}: already exists; {}", one.file.string(), advice));
+    }
+  }
+  for (const Written& one : files) {
+    if (one.file.has_parent_path()) fs::create_directories(one.file.parent_path());
+    write_file(one.file, one.text);
+    fmt::print("wrote {}\n", one.file.string());
+  }
+}
+
+int write_ci_jobs(const CiOptions& options) {
+  std::vector<Written> files;
+  std::string script;
+  for (const auto& [file, text] : ci_files(options, config_directory())) {
+    files.push_back({file, text});
+    if (file.extension() == ".py") script = file;
+  }
+  const Written pipeline{".gitlab-ci.yml", "include:\n  - local: .gitlab/ordeal.yml\n"};
+  const bool is_gitlab = options.system == "gitlab", has_pipeline = fs::exists(pipeline.file);
+  if (is_gitlab && !has_pipeline) files.push_back(pipeline);
+  write_new_files(files, "remove it to write it again");
+  if (is_gitlab && has_pipeline) fmt::print("\nMake sure that .gitlab-ci.yml has:\n{}", pipeline.text);
+  fmt::print(
+      "\nSet the CI variable ORDEAL_ARCHIVE to the URL or path of ordeal's archive.\n"
+      "The jobs run the scenarios in regressions/, and then search for new bugs.\n");
+  if (is_gitlab) fmt::print("The nightly job needs a pipeline schedule, and both jobs need a privileged runner.\n");
+  if (options.build.empty()) fmt::print("If your server needs a build, edit the build step of the jobs.\n");
+  fmt::print("\nnext         python3 {} run --target {} --quick  # tries the check here\n", script,
+             shell_word(options.target));
+  return static_cast<int>(ExitCode::valid);
+}
+
 int write_files(const StarterOptions& options) {
   const std::vector<Written> files = files_for(options);
   // An invalid value is rejected with the same message as in the file, before anything is written.
@@ -98,15 +135,7 @@ int write_files(const StarterOptions& options) {
   if (options.client != "maelstrom")
     parse_target(boost::replace_all_copy(files[0].text, "${here}", "."), files[0].file);
   parse_plan(files[1].text, files[1].file, {});
-  for (const Written& one : files) {
-    if (fs::exists(one.file) && read_file(one.file) != one.text) {
-      throw ConfigError(fmt::format("{}: already exists; choose another name, or remove the file", one.file.string()));
-    }
-  }
-  for (const Written& one : files) {
-    write_file(one.file, one.text);
-    fmt::print("wrote {}\n", one.file.string());
-  }
+  write_new_files(files, "choose another name, or remove the file");
   write_schemas(".");
   fmt::print("wrote {}, for completion in editors\n", schema_path("*"));
   if (!options.command.empty() && options.command.find("${") == std::string::npos && options.client != "maelstrom") {
@@ -114,10 +143,8 @@ int write_files(const StarterOptions& options) {
         "all nodes get the same command; use variables such as ${{id}} and ${{ip}}, "
         "in single quotes so that the shell keeps them");
   }
-  fmt::print(
-      "\nNext:\n  {0} targets check ./{1}.yaml    # test the target file on a small cluster\n  {0} run {1}-plan.yaml\n"
-      "  {0} campaign general --target ./{1}.yaml\n",
-      program_as_typed(), options.name);
+  fmt::print("\nEdit {}.yaml so that it describes your server.\n", options.name);
+  print_next({"targets", "check", "./" + options.name + ".yaml"});
   return static_cast<int>(ExitCode::valid);
 }
 
@@ -138,6 +165,7 @@ void add_request_flags(CLI::App& app, StarterOptions& options) {
 
 constexpr const char* init_footer =
     R"(Example: ordeal init kvd --client resp --port 6379 --command './kvd ${id} ${data} ${nodes:{ip}}'
+         ordeal init --ci github --build make
 
 A RESPONSE is a status, such as 404 or the gRPC status NOT_FOUND, or a regular expression.
 A REQUEST depends on the client type:
@@ -180,8 +208,26 @@ Action declare_init(CLI::App& app) {
                  "Copy the example server for this Raft library into the directory NAME: hashicorp-raft, etcd-raft, "
                  "openraft, raft-rs, sofa-jraft or ratis")
       ->type_name("LIBRARY");
+  auto ci = std::make_shared<CiOptions>();
+  app.add_option("--ci", ci->system, "Write a check for pull requests and a nightly job, instead of a target file")
+      ->check(one_of({"github", "gitlab"}))
+      ->group("CI");
+  app.add_option("--target", ci->target, "Target that the jobs test (default: the only target file in this directory)")
+      ->type_name("TARGET")
+      ->needs("--ci")
+      ->group("CI");
+  app.add_option("--build", ci->build, "Shell command that builds the server in the jobs")
+      ->type_name("COMMAND")
+      ->needs("--ci")
+      ->group("CI");
   app.footer(init_footer);
-  return [options, prompts, library, &app] {
+  return [options, prompts, library, ci, &app] {
+    if (!ci->system.empty()) {
+      if (app.parse_order().size() > 1 + app.count("--target") + app.count("--build"))
+        throw ConfigError("--ci: the jobs test an existing target file; specify only --target and --build with it");
+      ci->target = target_for_ci(ci->target, config_directory());
+      return write_ci_jobs(*ci);
+    }
     if (app.count("--library") > 0) {
       if (app.parse_order().size() > 1 + app.count("NAME"))
         throw ConfigError("--library: an example has its own command and client; specify only a NAME with it");

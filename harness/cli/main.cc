@@ -29,32 +29,38 @@
 namespace ordeal::harness {
 namespace {
 
+constexpr const char* set_up_group = "Set up";
+constexpr const char* find_bugs_group = "Find bugs";
+constexpr const char* study_failure_group = "Study a failure";
+constexpr const char* write_tests_group = "Write tests";
+constexpr const char* other_tasks_group = "Other tasks";
+
 constexpr Subcommand subcommands[] = {
-    {"run", "Test a cluster under faults and check the history", declare_run},
-    {"check", "Check a recorded history or run directory", declare_check},
-    {"convert", "Convert a history to another format, or compress it", declare_convert},
-    {"report", "Regenerate the report of a run, or bundle it for a bug report", declare_report},
-    {"campaign", "Execute many runs and group their failures", declare_campaign},
-    {"replay", "Repeat a recorded run and measure how often it fails", declare_replay},
-    {"explain", "Find by experiment what a failure needs", declare_explain},
-    {"shrink", "Reduce a failed run to a small plan or scenario", declare_shrink},
-    {"bisect", "Find the commit that introduced a failure", declare_bisect},
-    {"serve", "Browse runs and campaigns in a web browser", declare_serve},
-    {"doctor", "Check which features and faults this machine supports", declare_doctor},
-    {"mutants", "Measure how many planted bugs are found, and how fast", declare_mutants},
-    {"compare", "Run one plan on several targets and compare the results", declare_compare},
-    {"targets", "Explain a target file and test it on a cluster", declare_targets},
-    {"scenario", "Run step-by-step test scenarios and check their histories", declare_scenario},
-    {"adapter", "Test that an adapter follows the adapter protocol", declare_adapter},
-    {"list", "List plans, targets, workloads, faults, scenarios and more", declare_list},
-    {"plan", "Validate a plan without running it", declare_plan},
-    {"schema", "Print the JSON Schema of a kind of YAML file", declare_schema},
-    {"init", "Create a target file and a plan for your own system", declare_init},
-    {"help", "Print the help of a command", declare_help},
-    {"complete", "", declare_complete},
-    {"execute", "", declare_execute},
-    {"agent", "", declare_agent},
-    {"supervise", "", declare_supervise},
+    {"doctor", "Check which features and faults this machine supports", declare_doctor, set_up_group},
+    {"init", "Create a target file, or CI jobs, for your own system", declare_init, set_up_group},
+    {"targets", "Explain a target file and test it on a cluster", declare_targets, set_up_group},
+    {"run", "Test a cluster under faults and check the history", declare_run, find_bugs_group},
+    {"campaign", "Execute many runs and group their failures", declare_campaign, find_bugs_group},
+    {"scenario", "Run step-by-step test scenarios and check their histories", declare_scenario, find_bugs_group},
+    {"check", "Check a recorded history or run directory", declare_check, find_bugs_group},
+    {"report", "Regenerate the report of a run, or bundle it for a bug report", declare_report, study_failure_group},
+    {"shrink", "Reduce a failed run to a small plan or scenario", declare_shrink, study_failure_group},
+    {"replay", "Repeat a recorded run and measure how often it fails", declare_replay, study_failure_group},
+    {"explain", "Find by experiment what a failure needs", declare_explain, study_failure_group},
+    {"bisect", "Find the commit that introduced a failure", declare_bisect, study_failure_group},
+    {"serve", "Browse runs and campaigns in a web browser", declare_serve, study_failure_group},
+    {"list", "List plans, targets, workloads, faults, scenarios and more", declare_list, write_tests_group},
+    {"plan", "Validate a plan without running it", declare_plan, write_tests_group},
+    {"adapter", "Test that an adapter follows the adapter protocol", declare_adapter, write_tests_group},
+    {"schema", "Print the JSON Schema of a kind of YAML file", declare_schema, write_tests_group},
+    {"compare", "Run one plan on several targets and compare the results", declare_compare, other_tasks_group},
+    {"mutants", "Measure how many planted bugs are found, and how fast", declare_mutants, other_tasks_group},
+    {"convert", "Convert a history to another format, or compress it", declare_convert, other_tasks_group},
+    {"help", "Print the help of a command", declare_help, other_tasks_group},
+    {"complete", "", declare_complete, ""},
+    {"execute", "", declare_execute, ""},
+    {"agent", "", declare_agent, ""},
+    {"supervise", "", declare_supervise, ""},
 };
 
 // The choices of a flag as "a, b, c", if there are too many to show beside its name; otherwise empty.
@@ -151,13 +157,14 @@ int parse_and_run(int argc, char** argv, const std::optional<std::string>& first
   CLI::App app("Inject faults into a cluster of real processes and check its consistency guarantees", "ordeal");
   app.footer(
       "Example: ordeal run quickstart --seed 7\n\n"
+      "For your own server, start with `ordeal init`. Each result names the next command.\n"
       "Run `ordeal help COMMAND` for the flags of a command and an example.");
   app.set_version_flag("--version", std::string(version_text()));
   app.formatter(std::make_shared<HelpFormatter>());
   app.require_subcommand(1);
   std::vector<std::pair<CLI::App*, Action>> actions;
   for (const Subcommand& subcommand : subcommands) {
-    CLI::App* command = app.add_subcommand(subcommand.name, subcommand.summary);
+    CLI::App* command = app.add_subcommand(subcommand.name, subcommand.summary)->group(subcommand.group);
     actions.emplace_back(command, subcommand.declare(*command));
   }
   log_level_flag.declare(app);

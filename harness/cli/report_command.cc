@@ -24,6 +24,7 @@
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/units.h"
 #include "harness/study/bundle/write_bundle.h"
+#include "harness/study/next_step.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
 #include "harness/verdict/check_run.h"
@@ -59,6 +60,7 @@ int report_run(const std::string& path, bool json, const std::string& at) {
   } else {
     fmt::print("{}", to_summary(results, folder.report().string(), colour_on_standard_output(),
                                 headlines_of(results, history)));
+    print_next(step_after(folder));
   }
   return static_cast<int>(exit_code_of(results.verdict));
 }
@@ -104,6 +106,7 @@ int bundle_run(const std::string& path, const BundleFlags& flags) {
   for (const std::string& hint : bundle.hints) print("hint", hint);
   print("bundle",
         fmt::format("{} ({}); review it before you publish it", flags.to, bytes_text(fs::file_size(flags.to))));
+  print("next", ordeal_command({"replay", flags.to}));
   return static_cast<int>(ExitCode::valid);
 }
 

@@ -133,7 +133,7 @@ void add_jepsen_flags(CLI::App& app, std::vector<std::string>& overrides) {
   };
   add("--concurrency", "N", "Number of clients; 2n means two per node (sets `clients`)",
       [](const std::string& text) { return "clients=" + text; });
-  add("--nodes", "N", "Number of nodes, or a list such as n1,n2,n3 (sets `nodes`)", nodes_of);
+  add("--nodes,--node-count", "N", "Number of nodes, or a list such as n1,n2,n3 (sets `nodes`)", nodes_of);
   add("--rate", "N", "Operations per second across all clients (sets `rate`)",
       [](const std::string& text) { return "rate=" + text; });
 }

@@ -6,6 +6,7 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include <algorithm>
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
@@ -53,6 +54,13 @@ void write_scenario(const Shrunk& scenario, const fs::path& file, const Test& te
              passes > 0 ? fmt::format(" --test-count {}", passes) : "");
 }
 
+std::string unused_regression_file(std::string fingerprint) {
+  std::ranges::replace(fingerprint, '/', '-');
+  std::string file = fmt::format("regressions/{}.yaml", fingerprint);
+  for (int number = 2; fs::exists(file); ++number) file = fmt::format("regressions/{}-{}.yaml", fingerprint, number);
+  return file;
+}
+
 int shrink(const ShrinkFlags& flags) {
   const std::chrono::nanoseconds budget = duration_of_flag("--budget", flags.budget, "10m");
   must_exist(flags.run);
@@ -79,12 +87,19 @@ int shrink(const ShrinkFlags& flags) {
                small.plan->size, small.plan->size_before, to_string(small.plan->rate), as_typed(fs::absolute(file)),
                program_as_typed(), repeat_flags(run.test));
   }
-  if (small.scenario) {
-    const fs::path name = (flags.regression ? folder.regression() : folder.shrunk_scenario()).filename();
-    write_scenario(*small.scenario, fs::absolute(file).replace_filename(name), run.test, folder);
-  }
+  const fs::path scenario = fs::absolute(file).replace_filename(
+      (flags.regression ? folder.regression() : folder.shrunk_scenario()).filename());
+  if (small.scenario) write_scenario(*small.scenario, scenario, run.test, folder);
   if ((small.plan || small.scenario) && !flags.control.empty())
     fmt::print("control      passed on {}\n", flags.control);
+  if (small.scenario) {
+    fmt::print("next         install -D -m 644 {} {}  # the jobs of `ordeal init --ci` run it\n",
+               shell_word(as_typed(scenario)), shell_word(unused_regression_file(run.results->fingerprint)));
+  } else if (small.plan) {
+    print_next({"report", flags.run, "--bundle"});
+  } else {
+    print_next({flags.regression && run.test.clock.is_simulated ? "shrink" : "replay", flags.run});
+  }
   return static_cast<int>(small.plan || small.scenario ? ExitCode::valid : ExitCode::inconclusive);
 }
 

@@ -17,6 +17,7 @@ struct Subcommand {
   const char* name;
   const char* summary;
   Action (*declare)(CLI::App& app);
+  const char* group;  // its heading in --help; empty: hidden
 };
 
 // Each is defined in NAME_command.cc, or in test_command.cc.

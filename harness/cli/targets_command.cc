@@ -17,6 +17,7 @@
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/target/abilities.h"
 #include "harness/spec/target/target.h"
+#include "harness/study/next_step.h"
 #include "harness/study/target/check_target.h"
 #include "harness/study/target/explain.h"
 
@@ -59,7 +60,9 @@ int check_target(const TargetsFlags& flags) {
   if (flags.only_explain) return static_cast<int>(ExitCode::valid);
   request.binary = target_binary(flags.binary, request.target);
   request.folder = new_folder(std::filesystem::absolute(flags.store) / "targets-check" / request.target.name);
-  return check_target(request);
+  const int code = check_target(request);
+  if (code == 0) print_next(search_command(flags.target, flags.binary));
+  return code;
 }
 
 }  // namespace

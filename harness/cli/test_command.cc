@@ -21,6 +21,7 @@
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/suggestion.h"
+#include "harness/study/next_step.h"
 
 namespace ordeal::harness {
 namespace {
@@ -42,6 +43,12 @@ struct TestFlags {
     return {.store = request.store, .directory = directory, .output = output, .ordeal_version = version_text()};
   }
 };
+
+CommandArguments step_after_pass(const TestRequest& request, const Test& test) {
+  const std::string target = request.target.empty() ? test.settings().target : request.target;
+  if (target == "raftd" && request.binary.empty()) return {"init", "my-server"};
+  return search_command(target, request.binary);
+}
 
 int sweep_scenarios(const TestFlags& flags, const std::vector<std::string>& names) {
   SweepLimits limits{.batch = {.jobs = flags.suite.jobs}, .keeps_going = flags.request.keep_going};
@@ -69,7 +76,9 @@ int sweep_scenarios(const TestFlags& flags, const std::vector<std::string>& name
   remember_interruptions();
   outlive_readers();
   options.seed = sweep.test.seed();
-  return static_cast<int>(run_sweep(sweep, options, limits));
+  const ExitCode code = run_sweep(sweep, options, limits);
+  if (code == ExitCode::valid) print_next(step_after_pass(flags.request, sweep.test));
+  return static_cast<int>(code);
 }
 
 int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
@@ -98,7 +107,11 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
       flags.suite.rows.push_back({fmt::format("{:<36} {:<26}", test.settings().name, mutant), test});
     }
   }
-  return run_suite(flags.suite, flags.options(flags.steps ? RunOptions::Output::log : RunOptions::Output::none));
+  const int code =
+      run_suite(flags.suite, flags.options(flags.steps ? RunOptions::Output::log : RunOptions::Output::none));
+  if (code == 0 && !flags.suite.json && !flags.suite.is_matrix)
+    print_next(step_after_pass(flags.request, flags.suite.rows.front().test));
+  return code;
 }
 
 int run_with_summary(const TestFlags& flags) {
@@ -106,7 +119,11 @@ int run_with_summary(const TestFlags& flags) {
   if (flags.suite.is_matrix || flags.count > 1) return run_with_table(flags, {flags.request.name});
   outlive_readers();
   const auto output = flags.suite.json ? RunOptions::Output::json : RunOptions::Output::summary;
-  return run_test(TestImporter(flags.calibrator()).load(flags.request), flags.options(output)).exit_code;
+  const Test test = TestImporter(flags.calibrator()).load(flags.request);
+  const EndedRun run = run_test(test, flags.options(output));
+  if (!flags.suite.json && run.exit_code <= static_cast<int>(ExitCode::inconclusive) && !run.directory.empty())
+    print_next(run.exit_code == 0 ? step_after_pass(flags.request, test) : step_after(RunDirectory(run.directory)));
+  return run.exit_code;
 }
 
 int run_scenarios(TestFlags flags, const std::vector<std::string>& names) {

@@ -12,7 +12,7 @@
 namespace ordeal::harness {
 namespace {
 
-// Words of Jepsen's command line that are called differently here.
+// Words of Jepsen's and Maelstrom's command lines that are called differently here.
 struct Habit {
   std::string_view word;
   std::string_view cure;
@@ -21,10 +21,17 @@ constexpr std::string_view other_machines =
     "use --nodes 5 for a local cluster, or --set 'hosts=[user@a, user@b, user@c]' for remote hosts";
 constexpr std::string_view ways_in = "ordeal uses your SSH configuration, so set the user and key in ~/.ssh/config";
 constexpr Habit habits[] = {
-    {"test", "use `ordeal run PLAN`, such as `ordeal run quickstart`"},
+    {"test",
+     "use `ordeal run PLAN`, such as `ordeal run quickstart`, or `ordeal run --maelstrom FILE -w WORKLOAD` for a "
+     "Maelstrom node"},
+    {"test-all", "use `ordeal campaign general --target TARGET`"},
     {"analyze", "use `ordeal check RUN`, such as `ordeal check store/latest`"},
     {"--workload", "use --set workload.name=NAME (see `ordeal list workloads`)"},
     {"--nemesis", "use --set 'nemesis.faults=[kill, partition]' (see `ordeal list faults`)"},
+    {"--nemesis-interval", "use --set nemesis.interval=10s"},
+    {"--bin", "use --maelstrom FILE for a Maelstrom node, or --binary FILE for another build of the target"},
+    {"--latency", "use --set 'nemesis.faults=[{packets: {kinds: [delay]}}]'"},
+    {"--log-stderr", "omit it, because the run directory has the output of each node"},
     {"--node", other_machines},
     {"--nodes-file", other_machines},
     {"--username", ways_in},
@@ -65,6 +72,12 @@ std::string about_flag(const CLI::App& app, const std::string& flag, const std::
     if (is_among(flags_of(*chosen), flag)) return fmt::format("put it after `{}`", chosen->get_name());
   }
   if (is_among(known, flag)) return fmt::format("use {}", flag);
+  if (app.get_name() == "campaign") {
+    if (flag == "--test-count" || flag == "--time-limit")
+      return "use --budget for the length of a campaign, such as --budget 10m";
+    if (is_among({"--nodes", "--node-count", "--concurrency", "--rate"}, flag))
+      return "use this flag with `ordeal run`, or `set: [nodes=3, clients=6, rate=100]` for a plan in a campaign file";
+  }
   const bool of_plan = std::ranges::any_of(plan_rows(), [&](const ListRow& row) { return "--" + row.name == flag; });
   if (of_plan && is_among(known, "--set")) return fmt::format("use --set {}=...", flag.substr(2));
   const std::string_view near = similar_word(flag, {known.begin(), known.end()});

@@ -1,6 +1,7 @@
 # Examines one failure, or one target file, by further runs.
 harness_library(study
   SOURCES
+    next_step.cc
     bisect/bisect_run.cc bisect/confidence.cc bisect/git_bisect.cc
     bundle/bundle_commands.cc bundle/issue_text.cc bundle/local_paths.cc bundle/open_bundle.cc bundle/plain_steps.cc
     bundle/read_issue.cc bundle/repeat_rates.cc bundle/target_files.cc bundle/write_bundle.cc
@@ -10,7 +11,7 @@ harness_library(study
     shrink/shrink_run.cc shrink/shrink_rules.cc
     target/check_determinism.cc target/check_faults.cc target/check_operations.cc target/check_probes.cc
     target/check_target.cc target/check_workloads.cc target/cluster_client.cc target/explain.cc target/library_example.cc target/starter_file.cc
-    target/test_result.cc
+    target/ci_files.cc target/test_result.cc
   LINK harness_batch)
 
 ordeal_test(harness_study_test

@@ -9,6 +9,7 @@
 #include "harness/campaign/run_campaign.h"
 #include "harness/campaign/serve/pages.h"
 #include "harness/campaign/serve/served_file.h"
+#include "harness/campaign/summary/campaign_report.h"
 #include "harness/campaign/summary/campaign_summary.h"
 #include "harness/campaign/sweep/campaign_sweeps.h"
 
@@ -189,7 +190,9 @@ std::string Site::page_of_campaign(const std::string& folder) const {
   const std::vector<CampaignRow> nights = campaigns->nights("", INT32_MAX);
   const auto row = std::ranges::find(nights, folder, &CampaignRow::folder);
   if (row == nights.end()) return "";
-  return campaign_page(summarize_campaign(*campaigns, *row, known_to(*row, *campaigns, files_), last_day_of(*row)));
+  CampaignSummary night = summarize_campaign(*campaigns, *row, known_to(*row, *campaigns, files_), last_day_of(*row));
+  if (night.new_failures() > 0) night.next_command = command_after(night, files_.path());
+  return campaign_page(night);
 }
 
 std::string Site::page_of_folder(const std::string& folder, bool is_run) {

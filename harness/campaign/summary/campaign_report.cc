@@ -14,6 +14,8 @@
 #include "harness/record/directory/run_directory.h"
 #include "harness/run/process/outlive_readers.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/study/next_step.h"
+#include "harness/study/target/ci_files.h"
 #include "harness/text/terminal_text.h"
 #include "os/log.h"
 #include "os/process.h"
@@ -89,6 +91,18 @@ void print_progress(const std::string& line) {
   std::fputs((for_terminal(line) + "\n").c_str(), stderr);
 }
 
+std::string command_after(const CampaignSummary& night, const fs::path& store) {
+  for (const FailureGroup& group : night.failures) {
+    if (!group.is_known && group.runs.front().kept == Kept::all)
+      return ordeal_command(step_after(RunDirectory(store / group.runs.front().folder)));
+  }
+  if (!night.harness_failures.empty()) return ordeal_command({"doctor"});
+  constexpr double longest_manual_s = 3600;
+  if (outcome_of(night).code == ExitCode::valid && night.campaign.spent_s < longest_manual_s && !has_ci_files("."))
+    return ordeal_command({"init", "--ci", fs::exists(".gitlab-ci.yml") ? "gitlab" : "github"});
+  return ordeal_command({"serve", "--store", as_typed(store)});
+}
+
 int run_and_report(const Publication& to, const std::function<CampaignSummary()>& work) {
   outlive_readers();
   std::optional<DeathWatch> watch;
@@ -105,6 +119,7 @@ int run_and_report(const Publication& to, const std::function<CampaignSummary()>
   if (!night.campaign.folder.empty()) {
     const fs::path folder = fs::absolute(to.store) / night.campaign.folder;
     shown_folder = as_typed(folder);
+    night.next_command = command_after(night, to.store);
     if (const std::string error = write_campaign_files(night, folder); !error.empty()) {
       night.recorded_problems.push_back({.kind = ProblemKind::aborted, .subject = "reports", .text = error});
       write_campaign_files(night, folder);

@@ -6,6 +6,7 @@
 #include <functional>
 #include <string>
 
+#include <filesystem>
 #include "harness/campaign/summary/campaign_summary.h"
 
 namespace ordeal::harness {
@@ -23,5 +24,8 @@ struct Publication {
 // Calls `work`, publishes what it returns, and returns the exit code. The command of --notify is called exactly once,
 // even if `work` throws, the disk is full, or this process is killed.
 int run_and_report(const Publication& to, const std::function<CampaignSummary()>& work);
+
+// The command that usually follows this campaign, for a shell in the working directory.
+std::string command_after(const CampaignSummary& night, const std::filesystem::path& store);
 
 }  // namespace ordeal::harness

@@ -67,6 +67,7 @@ struct CampaignSummary {
   std::vector<AvoidedFeature> avoided{};
   std::vector<PlanTally> plans{};  // those with the most failed runs first
   std::vector<SweepPage> sweeps{};
+  std::string next_command{};  // set by the caller that knows the store (campaign_report.h)
 
   int new_failures() const;  // how many groups are new
 };

@@ -160,6 +160,7 @@ Markup to_sections(const CampaignSummary& night, const char* run_page) {
                                            {"started", night.campaign.started},
                                            {"load", seconds_text(night.load_s)},
                                            {"seed", night.campaign.seed},
+                                           {"next", night.next_command},
                                            {"problems", problems},
                                            {"plans", plan_table(night.plans).html()},
                                            {"trend", trend_plot(night.trend)},

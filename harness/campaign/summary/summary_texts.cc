@@ -254,7 +254,8 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
     text += fmt::format("\n- known failure that has not occurred for 30 days: {}\n", code(one.failure));
   }
   text += coverage_markdown(night);
-  return folder.empty() ? text : text + fmt::format("\nFull report: {}\n", code(folder + "/campaign.html"));
+  if (!folder.empty()) text += fmt::format("\nFull report: {}\n", code(folder + "/campaign.html"));
+  return night.next_command.empty() ? text : text + fmt::format("\nNext: {}\n", code(night.next_command));
 }
 
 std::string to_junit(const CampaignSummary& night) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/batch/trial.h"
+#include "harness/run/process/program.h"
 #include "harness/run/simulated_run.h"
 #include "harness/text/quantities.h"
 #include "os/log.h"
@@ -72,6 +73,8 @@ ExitCode run_sweep(const SweepSubject& subject, const SweepOptions& options, con
   if (report.singles.tried < report.singles.total)
     fmt::print("To try the rest, repeat this command with --resume{}.\n",
                report.failures.empty() ? "" : " --keep-going");
+  if (!report.failures.empty() && !report.failures.begin()->second.result.run.empty())
+    print_next({"shrink", as_typed(sweep.directory() / report.failures.begin()->second.result.run)});
   return worse(report.exit_code(), interrupted() ? ExitCode::inconclusive : ExitCode::valid);
 }
 

@@ -18,7 +18,7 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
   const std::pair<Words, std::string> cases[] = {
       {{"targets", "check", "short"}, "did you mean ./short.yaml?"},
       {{"rnu", "short.yaml"}, "rnu: ordeal has no such command; did you mean run?"},
-      {{"wibble"}, "wibble: ordeal has no such command; choose from run, check, "},
+      {{"wibble"}, "wibble: ordeal has no such command; choose from doctor, init, targets, run, "},
       {{"run", "short.yaml", "--sede", "7"}, "--sede: ordeal run has no such flag; did you mean --seed?"},
       {{"run", "short.yaml", "--keep_going"}, "did you mean --keep-going?"},
       {{"run", "short.yaml", "-seed", "7"}, "-seed: ordeal run has no such flag; use --seed"},
@@ -47,6 +47,10 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
        "use --nodes 3 for a local cluster, or --nodes 3 --set 'hosts=["},
       {{"run", "short.yaml", "--username", "admin"}, "set the user and key in ~/.ssh/config"},
       {{"run", "short.yaml", "--concurrency", "2x"}, "clients=2x"},
+      {{"run", "-w", "lin-kv", "--bin", "node.py"}, "use --maelstrom FILE"},
+      {{"run", "short.yaml", "--node-count", "0"}, "nodes=0"},
+      {{"campaign", "general", "--test-count", "5"}, "use --budget"},
+      {{"campaign", "general", "--concurrency", "2n"}, "use this flag with `ordeal run`"},
       // Invalid numbers.
       {{"run", "short.yaml", "--seed", "-1"}, "`-1` is not a valid seed; expected a non-negative integer"},
       {{"scenario", "random", "--seed", "-1"}, "`-1` is not a valid seed; expected a non-negative integer"},

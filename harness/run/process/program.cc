@@ -3,8 +3,12 @@
 #include <string>
 #include <system_error>
 
+#include <fmt/format.h>
+#include <cstdio>
 #include "harness/cluster/builds/find_binary.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/spec/schema/shell_word.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 
@@ -41,6 +45,17 @@ std::string program_as_typed() {
   if (command && fs::equivalent(*command, program, ignored)) return program.filename();
   const std::string typed = as_typed(program);
   return typed.find('/') == std::string::npos ? "./" + typed : typed;
+}
+
+std::string ordeal_command(const CommandArguments& arguments) {
+  std::string command = shell_word(program_as_typed());
+  for (const std::string& argument : arguments) command += " " + shell_word(argument);
+  return command;
+}
+
+// A failed write must not change the exit code.
+void print_next(const CommandArguments& arguments) {
+  std::fputs(fmt::format("next         {}\n", for_terminal(ordeal_command(arguments))).c_str(), stdout);
 }
 
 }  // namespace ordeal::harness

@@ -7,6 +7,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 namespace ordeal::harness {
 
@@ -14,5 +15,9 @@ std::filesystem::path program_file();      // this executable
 std::filesystem::path config_directory();  // plans, and below it targets, scenarios
 std::filesystem::path mutant_directory();  // the patches that plant bugs into raftd
 std::string program_as_typed();            // how to call it again from the working directory
+
+using CommandArguments = std::vector<std::string>;
+std::string ordeal_command(const CommandArguments& arguments);  // quoted for a shell
+void print_next(const CommandArguments& arguments);  // ends a result with the command that usually follows it
 
 }  // namespace ordeal::harness

@@ -21,6 +21,7 @@
 #include "harness/study/bundle/bundle_commands.h"
 #include "harness/study/bundle/open_bundle.h"
 #include "harness/study/bundle/repeat_rates.h"
+#include "harness/study/next_step.h"
 #include "harness/study/replay/debug_replay.h"
 #include "harness/study/replay/exact_replay.h"
 #include "harness/text/quantities.h"
@@ -86,6 +87,11 @@ void print_tally(const Tally& tally, const RecordedRun& run) {
   if (tally.inconclusive > 0) fmt::print("not counted  {} (last reason: {})\n", tally.inconclusive, tally.last_reason);
 }
 
+void print_step_after_replay(const RecordedRun& run, const fs::path& failed_replay, const RunDirectory& source) {
+  if (failed_replay.empty()) return print_next(search_command(as_typed(source.target()), as_typed(run.test.build)));
+  print_next(step_after(run.has_failed() && !is_bundle(source) ? source : RunDirectory(failed_replay)));
+}
+
 int replay_simulation(const RunDirectory& source, const ReplayRequest& flags) {
   RecordedRun run = read_simulated_run(source, /*must_be_complete=*/flags.debug.empty());
   const ProbeCache probe_cache;
@@ -117,6 +123,7 @@ int replay_simulation(const RunDirectory& source, const ReplayRequest& flags) {
   if (!tally.error.empty()) throw std::runtime_error("a replay did not finish: " + tally.error);
   if (run.has_failed() && rate.failed == 0)
     os::log_info("note: the replay took another course, so it does not prove a fix; try more seeds");
+  print_step_after_replay(run, rate.failed > 0 ? tally.kept : fs::path(), source);
   // On another machine or at another path, a program may behave differently.
   const bool must_repeat = is_recorded && run.test.build == run.build.program;
   if (must_repeat && run.has_failed() && ::access(source.path().c_str(), W_OK) == 0)
@@ -174,15 +181,20 @@ int replay_run(const ReplayRequest& flags) {
   outlive_readers();
   fs::create_directories(folder);
   write_test(run.test, RunDirectory(folder));  // it remains even if every replay passes
+  fs::path failed_run;
   const Tally tally = trial(run.test, run.results,
                             {.batch = {.jobs = flags.jobs},
                              .directory = folder,
                              .times = times,
                              .vary = run.shrunk.empty() ? Variation() : vary_seed,
-                             .finished = print_replay});
+                             .finished = [&](const RunSpec& replay, const RunOutcome& outcome) {
+                               print_replay(replay, outcome);
+                               if (outcome.status == RunStatus::failed) failed_run = replay.directory;
+                             }});
   print_tally(tally, run);
   if (is_recorded && !is_bundle(source))
     save_rate(source, run, run.test.script != as_recorded, tally.among_conclusive());
+  print_step_after_replay(run, failed_run, source);
   if (!tally.fingerprints.empty()) return static_cast<int>(ExitCode::violated);
   if (tally.harness_failures > 0) return static_cast<int>(ExitCode::harness_failure);
   return static_cast<int>(tally.rate.runs < times ? ExitCode::inconclusive : ExitCode::valid);

@@ -1,0 +1,31 @@
+#include "harness/study/next_step.h"
+
+#include <stdexcept>
+
+#include "harness/record/results/results.h"
+#include "harness/study/shrink/shrink_rules.h"
+
+namespace ordeal::harness {
+
+CommandArguments search_command(const std::string& target, const std::string& binary) {
+  CommandArguments arguments{"campaign", "general", "--target", target, "--stop-on-failure"};
+  if (!binary.empty()) arguments.insert(arguments.end(), {"--binary", binary});
+  return arguments;
+}
+
+CommandArguments step_after(const RunDirectory& run) try {
+  const std::string path = as_typed(std::filesystem::weakly_canonical(run.path()));  // store/latest moves
+  const Results results = results_in(run);
+  if (results.verdict == checker::Verdict::valid) return search_command(as_typed(run.target()), results.build.program);
+  if (results.fingerprint.empty()) {
+    if (all_operations(results).ok == 0) return {"targets", "check", as_typed(run.target())};
+    return {"replay", path, "--real-time", "--times", "3", "--jobs", "1"};
+  }
+  const bool is_shrunk = exists(run.regression()) || exists(run.shrunk_scenario()) || exists(run.shrunk_plan());
+  if (is_shrunk || needs_control(results)) return {"report", path, "--bundle"};
+  return {"shrink", path, "--regression", "--budget", "2m"};
+} catch (const std::runtime_error&) {  // the results are missing or damaged
+  return {"check", as_typed(run.path())};
+}
+
+}  // namespace ordeal::harness

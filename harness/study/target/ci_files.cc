@@ -1,0 +1,74 @@
+#include "harness/study/target/ci_files.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <boost/algorithm/string/replace.hpp>
+#include <boost/json/serialize.hpp>
+#include <set>
+
+#include "harness/record/directory/run_directory.h"
+#include "harness/spec/schema/config_error.h"
+#include "harness/spec/target/target.h"
+
+namespace ordeal::harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* github_jobs = ".github/workflows/ordeal.yml";
+constexpr const char* gitlab_jobs = ".gitlab/ordeal.yml";
+
+std::string only_target_file(const fs::path& configs) {
+  std::set<std::string> files;
+  for (const fs::path& file : fs::directory_iterator(".")) {
+    if (file.extension() != ".yaml" && file.extension() != ".yml") continue;
+    try {
+      load_target(file, configs);
+      files.insert(file);
+    } catch (const ConfigError&) {  // a plan, or the file of another tool
+    }
+  }
+  if (files.size() == 1) return *files.begin();
+  throw ConfigError(fmt::format(
+      "--ci: this directory has {}; specify one with --target FILE",
+      files.empty() ? "no valid target file" : fmt::format("several target files ({})", fmt::join(files, ", "))));
+}
+
+}  // namespace
+
+// A job has its checkout at another path, and both CI systems would expand a dollar sign.
+std::string target_for_ci(const std::string& given, const fs::path& configs) {
+  std::string target = given.empty() ? only_target_file(configs) : given;
+  load_target(target, configs);
+  if (!fs::is_regular_file(target)) return target;
+  const fs::path relative = fs::relative(target);
+  if (*relative.begin() == "..")
+    throw ConfigError(fmt::format(
+        "--target {}: the file is outside this directory; run this command at the root of the repository", target));
+  if (relative.string().find('$') != std::string::npos)
+    throw ConfigError(fmt::format("--target {}: CI would expand the $ in this path; rename the file", target));
+  return "./" + relative.string();
+}
+
+std::map<fs::path, std::string> ci_files(const CiOptions& options, const fs::path& configs) {
+  std::string jobs = read_file(configs / "ci" / (options.system + ".yml"));
+  const auto replace = [&](const char* placeholder, const std::string& text) {
+    if (!text.empty()) boost::replace_all(jobs, placeholder, boost::json::serialize(boost::json::string_view(text)));
+  };
+  replace("./my-server.yaml", options.target);
+  replace("echo Replace this with the command that builds your server", options.build);
+
+  const std::string script = read_file(configs / "ci/ordeal_ci.py");
+  if (options.system == "gitlab") return {{gitlab_jobs, jobs}, {".gitlab/ordeal_ci.py", script}};
+  return {{github_jobs, jobs},
+          {".github/actions/ordeal/action.yml", read_file(configs / "ci/action.yml")},
+          {".github/actions/ordeal/ordeal_ci.py", script}};
+}
+
+bool has_ci_files(const fs::path& repository) {
+  std::error_code ignored;
+  return fs::exists(repository / github_jobs, ignored) || fs::exists(repository / gitlab_jobs, ignored);
+}
+
+}  // namespace ordeal::harness
