@@ -41,6 +41,11 @@ tidy() {  # <files
     xargs -d '\n' cmake/tidy.py build/release
 }
 
+lint_rheakv() {
+  install_missing "${example_packages[@]}" &&
+    mvn --batch-mode --no-transfer-progress --file configs/targets/rheakv -Doutput="$PWD/build/rheakv" checkstyle:check
+}
+
 # The release preset lints everything that differs from this commit. Advance it only to a commit at which
 # `./test.sh tidy` and the examples' linters pass.
 tidy_baseline=43bbe065
@@ -63,6 +68,8 @@ git grep --untracked -lE '^#!.*sh$' | xargs shellcheck -x --severity=warning
 sources '*.py' | xargs flake8 --max-line-length=120
 sources '*.py' | xargs mypy --strict --scripts-are-modules --cache-dir=build/mypy
 
+if command -v actionlint >/dev/null; then actionlint; else skipped_steps+=("actionlint: it is not installed"); fi
+
 if [ "$preset" = tidy ]; then
   if [ $# -eq 0 ]; then sources '*.cc' '*.h'; else printf '%s\n' "$@"; fi | tidy
   exit
@@ -75,6 +82,7 @@ if [ "$preset" = examples ]; then
   for example in "$@"; do
     cmake/example_test.sh build/release/bin/ordeal "${example##*/}" lint run
   done
+  lint_rheakv
   exit
 fi
 
@@ -130,6 +138,7 @@ if [ -n "$background" ]; then
   for example in configs/libraries/*; do
     git diff --quiet "$tidy_baseline" -- "$example" 2>/dev/null || try_example "${example##*/}" lint
   done
+  git diff --quiet "$tidy_baseline" -- configs/targets/rheakv 2>/dev/null || lint_rheakv || failed+=("checkstyle of RheaKV")
   try_example etcd-raft run
   skipped_steps+=("running the other examples, and linting unchanged ones: run ./test.sh examples")
 fi

@@ -3,6 +3,7 @@
 #
 #   installed_test.sh cmake BUILD_FOLDER     by cmake --install
 #   installed_test.sh package BUILD_FOLDER   from the Debian package, unpacked
+#   installed_test.sh archive BUILD_FOLDER   from the portable archive
 #   installed_test.sh clone                  by ./install.sh of a clone, which is gone afterwards; builds from nothing
 set -euo pipefail
 source=$(realpath "$(dirname "$0")/..")
@@ -14,6 +15,9 @@ case $1 in
     cpack --config "$2/CPackConfig.cmake" -B "$folder/package" >"$folder/install.log"
     dpkg-deb --extract "$folder"/package/*.deb "$folder/root"
     mv "$folder/root/usr" "$folder/prefix" ;;
+  archive)
+    "$source/cmake/archive.sh" "$2" "$folder"
+    (cd "$folder" && sha256sum --check ./*.sha256 && mkdir prefix && tar -xf ./*.tar.gz -C prefix --strip-components=1) ;;
   clone)
     git clone --quiet "file://$source" "$folder/clone"
     "$folder/clone/install.sh" "$folder/prefix" >"$folder/install.log"
@@ -51,6 +55,13 @@ fi
 [ -s here/latest/report.html ] || fail "the run left no report in --store"
 "$ordeal" scenario split-brain --store here >scenario.txt || fail "$(cat scenario.txt)"
 
+if [ "$1" = archive ]; then
+  ldd "$folder/moved there"/bin/* | grep '=>' | grep -vE 'moved there|lib[cm]\.so' && fail "the archive lacks that library"
+  "$ordeal" scenario split-brain --deterministic --store here >simulated.txt || fail "$(cat simulated.txt)"
+  mv "$folder/moved there" "$folder/prefix"
+  "$source/harness/run/agent/hosts_test.py" "$folder/prefix/bin/ordeal" -k copied_libraries
+  exit
+fi
 [ "$1" != package ] || exit 0  # dpkg removes that
 cd "$folder/moved there"
 if [ "$1" = cmake ]; then  # the list that install.sh would have left

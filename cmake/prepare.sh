@@ -15,14 +15,16 @@ fedora_packages=(gcc-c++ cmake ninja-build python3 boost-devel zlib-devel libzst
 arch_packages=(gcc cmake ninja python boost zlib zstd sqlite yaml-cpp re2 spdlog fmt cli11 openssl libmnl
   libarchive iptables help2man)
 install_packages=(help2man)  # writes the man pages
+packaging_packages=(dpkg-dev file patchelf)
 grpc_packages=(python3-h2 python3-protobuf protobuf-compiler)
 test_packages=("${grpc_packages[@]}" python3-grpcio python3-jsonschema python3-yaml
-  libgtest-dev libgmock-dev gdb patch dpkg-dev file mkdocs "${install_packages[@]}")
+  libgtest-dev libgmock-dev gdb patch mkdocs "${packaging_packages[@]}" "${install_packages[@]}")
 lint_packages=(clang-format-14 clang-tidy-14 shellcheck flake8 mypy)
 target_packages=(etcd-server redis-server redis-sentinel zookeeper nats-server openvswitch-common
                  patroni postgresql-15 python3-pysyncobj python3-bson skopeo umoci
                  munge slurmctld slurmd slurm-client openssh-server uidmap)  # real systems, which tests run if they can
 conda_packages=(consul=1.7.3 mongodb=7.0)  # the same, from conda-forge, if micromamba is installed
+conda_packages+=(actionlint)
 command -v go >/dev/null || conda_packages+=(go-nocgo)  # for an example server; the Go of Debian 12 is too old
 example_packages=(default-jdk-headless maven)
 clang_packages=(clang-14 libclang-rt-14-dev llvm-14)
@@ -66,9 +68,10 @@ install_missing() {
 # Puts their directory at the end of PATH, so that they hide no program of Debian's.
 install_from_conda() {
   command -v micromamba >/dev/null || return 1
-  [ -d build/conda/conda-meta ] ||
+  [ "$(cat build/conda/packages 2>/dev/null)" = "${conda_packages[*]}" ] ||
     micromamba create --yes --quiet --prefix build/conda --channel conda-forge "${conda_packages[@]}" >build/conda.log 2>&1 ||
     { rm -rf build/conda; return 1; }
+  echo "${conda_packages[*]}" >build/conda/packages
   PATH=$PATH:$PWD/build/conda/bin
 }
 

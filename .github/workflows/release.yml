@@ -1,0 +1,41 @@
+# Builds the archive and the Debian package from a tag such as v0.2.0, tries the archive, and drafts a release.
+name: release
+on:
+  push:
+    tags: ["v*"]
+permissions:
+  contents: read
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    container: debian:12  # the archive needs the glibc of the system that builds it
+    steps:
+      - run: apt-get update && apt-get install --yes git ca-certificates
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - name: Compare the tag with the version
+        run: grep -F "project(ordeal VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
+      - run: ./package.sh
+      - uses: actions/upload-artifact@v4
+        with: {name: packages, path: build/dist}
+  release:
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with: {name: packages, path: dist}
+      - name: Try the archive
+        run: |
+          sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+          tar -xf dist/*.tar.gz --strip-components=1
+          bin/ordeal run quickstart
+          bin/ordeal run quickstart --deterministic --time-limit 5
+      - name: Draft the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          awk '/^## / { section++; next } section == 1' share/doc/ordeal/CHANGELOG.md >notes.md
+          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes-file notes.md dist/*
