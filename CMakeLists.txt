@@ -5,7 +5,7 @@
 # that a wrong arrow does not link, and the house rules (cmake/house_rules.cc, at every build) refuse a wrong include.
 
 cmake_minimum_required(VERSION 3.25)
-project(ordeal VERSION 0.1.0 LANGUAGES CXX)
+project(ordeal VERSION 0.2.0 LANGUAGES CXX)
 
 option(ORDEAL_TESTS "Build the tests" ON)
 option(ORDEAL_GROUPS "Compile several sources at once: half the time from nothing, more for one that was edited" OFF)

@@ -28,6 +28,7 @@ nav:
       - guides/sweeps.md
       - guides/report-a-bug.md
       - guides/nightly-and-ci.md
+      - guides/github-and-gitlab.md
       - guides/coverage.md
       - guides/remote-hosts.md
       - guides/troubleshooting.md
@@ -37,6 +38,7 @@ nav:
       - concepts/consistency-models.md
       - concepts/glossary.md
       - concepts/limitations.md
+      - concepts/comparison.md
   - Reference:
       - reference/cli.md
       - reference/plan.md
