@@ -104,7 +104,8 @@ class CiJobs(unittest.TestCase):
         self.ordeal("init --ci github")
         self.assertIn("- new `linearizable/stale", self.github("nightly", 1))
         self.assertIsNotNone(ElementTree.parse("ordeal-results/junit.xml").find(".//failure"))
-        self.ordeal("replay ordeal-results/failure-*.tar.gz --times 2", 1)
+        suggested = Path("summary").read_text().split("Next: `ordeal ")[1].split("`")[0]
+        self.ordeal(suggested.replace("YOUR_BUILD", "./toykv.py --times 2"), 1)
         self.assertIn("- recurring `linearizable/stale", self.github("nightly", 1))
         Path("known.yaml").write_text("- failure: linearizable/*")
         self.github("nightly", 0, known="known.yaml")

@@ -119,7 +119,7 @@ int write_ci_jobs(const CiOptions& options) {
   write_new_files(files, "remove it to write it again");
   if (is_gitlab && has_pipeline) fmt::print("\nMake sure that .gitlab-ci.yml has:\n{}", pipeline.text);
   fmt::print(
-      "\nSet the CI variable ORDEAL_ARCHIVE to the URL or path of ordeal's archive.\n"
+      "\nSet the CI variable ORDEAL_ARCHIVE to the URL or path of ordeal's archive, with its .sha256 file beside it.\n"
       "The jobs run the scenarios in regressions/, and then search for new bugs.\n");
   if (is_gitlab) fmt::print("The nightly job needs a pipeline schedule, and both jobs need a privileged runner.\n");
   if (options.build.empty()) fmt::print("If your server needs a build, edit the build step of the jobs.\n");

@@ -157,5 +157,11 @@ TEST(SweepJournals, ResumeAllShardsAndSurviveATornLine) {
   EXPECT_THROW(SweepJournal(own, /*resumes=*/true), std::runtime_error);
 }
 
+TEST(SweepReport, SaysIfAScenarioFailedWithoutADisturbance) {
+  SweepReport report;
+  report.failures["linearizable/stale/links"] = {};
+  EXPECT_EQ(report.headline(), "FAILED. A scenario failed before any disturbance was tried.");
+}
+
 }  // namespace
 }  // namespace ordeal::harness

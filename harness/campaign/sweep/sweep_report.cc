@@ -92,6 +92,7 @@ ExitCode SweepReport::exit_code() const {
 }
 
 std::string SweepReport::headline() const {
+  if (singles.total == 0 && !failures.empty()) return "FAILED. A scenario failed before any disturbance was tried.";
   std::uint64_t points = 0;
   for (const Activity& activity : activities) points += activity.points - activity.folded;
   const std::string scope = fmt::format("{} at {}", counted(singles.total, "disturbance"), counted(points, "point"));

@@ -113,7 +113,9 @@ class Shrinker {
     if (options_.is_regression && accepted.size() > 5) accepted.erase(accepted.begin() + 1, accepted.end() - 4);
     Measured best{};
     for (int left = 5; left > 0 && !accepted.empty(); --left, accepted.pop_back()) {
-      if (!interrupted()) options_.report("measuring how often the result fails; this can exceed --budget");
+      if (!interrupted())
+        options_.report(fmt::format("measuring how often {} fails; this can exceed --budget",
+                                    best.rate.runs == 0 ? "the result" : "an earlier, larger candidate"));
       const Rate rate =
           measure(accepted.back().script, options_.is_regression ? 0 : runs_per_measurement / 2, runs_per_measurement);
       if (interrupted() && rate.failed == 0) return best.rate.failed > 0 ? best : accepted.back();
