@@ -98,8 +98,9 @@ std::string command_after(const CampaignSummary& night, const fs::path& store) {
   }
   if (!night.harness_failures.empty()) return ordeal_command({"doctor"});
   constexpr double longest_manual_s = 3600;
+  std::error_code ignored;
   if (outcome_of(night).code == ExitCode::valid && night.campaign.spent_s < longest_manual_s && !has_ci_files("."))
-    return ordeal_command({"init", "--ci", fs::exists(".gitlab-ci.yml") ? "gitlab" : "github"});
+    return ordeal_command({"init", "--ci", fs::exists(".gitlab-ci.yml", ignored) ? "gitlab" : "github"});
   return ordeal_command({"serve", "--store", as_typed(store)});
 }
 
