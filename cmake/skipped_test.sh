@@ -7,7 +7,7 @@ trap 'rm -rf "$directory"' EXIT
 cd "$directory"
 cat >CTestTestfile.cmake <<'END'
 add_test(Passes sh -c "echo skipped: only a word")
-add_test(Fails false)
+add_test(Fails sh -c "echo noise; echo a.cc:1: Failure; echo 2 is not 3; exit 1")
 add_test(Script sh -c "echo skipped: no sshd; exit 77")
 add_test(Silent sh -c "exit 77")
 add_test(First sh -c "echo a.cc:3: Skipped; echo no '<etcd>'; echo more; exit 77")
@@ -27,5 +27,12 @@ Skipped:
       Silent
   1 test: no sshd
       Script
+
+From the output of Fails:
+  a.cc:1: Failure
+  2 is not 3
+
+Failed:
+  Fails
 END
 "$skipped" missing | grep -q "all tests: "
