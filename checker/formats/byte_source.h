@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
@@ -22,6 +23,9 @@ class ByteSource {
 
   // Back to the first byte.
   virtual void rewind() = 0;
+  // Moves forward over bytes that were read before a rewind. Returns false, and does nothing, if it would have to read
+  // them.
+  virtual bool skip(std::uint64_t /*bytes*/) { return false; }
 
   struct File {
     std::string name;

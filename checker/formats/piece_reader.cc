@@ -1,5 +1,6 @@
 #include "checker/formats/piece_reader.h"
 
+#include <algorithm>
 #include <cstring>
 
 namespace ordeal::checker {
@@ -20,9 +21,19 @@ bool PieceReader::more() {
 
 void PieceReader::rewind() {
   bytes_.rewind();
+  restart_at(0);
+}
+
+void PieceReader::restart_at(std::uint64_t position) {
   begin_ = end_ = 0;
-  before_ = 0;
+  before_ = position;
   std::memset(buffer_.data(), 0, padding);
+}
+
+void PieceReader::skip_to(std::uint64_t position) {
+  if (position > before_ + end_ && bytes_.skip(position - before_ - end_)) return restart_at(position);
+  while (offset() < position && (begin_ < end_ || more()))
+    consume(std::min<std::size_t>(end_ - begin_, position - offset()));
 }
 
 }  // namespace ordeal::checker

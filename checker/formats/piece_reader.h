@@ -33,8 +33,12 @@ class PieceReader {
   // Where the first available byte stands in the file.
   std::uint64_t offset() const { return before_ + begin_; }
   void rewind();
+  // Consumes everything before `position`, which an earlier pass must have reached.
+  void skip_to(std::uint64_t position);
 
  private:
+  void restart_at(std::uint64_t position);
+
   ByteSource& bytes_;
   std::vector<char> buffer_;
   std::size_t begin_ = 0, end_ = 0;

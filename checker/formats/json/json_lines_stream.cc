@@ -142,8 +142,7 @@ const PlainTransaction* JsonLinesStream::next_transaction(Vocabulary& vocabulary
 }
 
 std::span<const CompactEvent> JsonLinesStream::skip_over(const KeptBatch& kept) {
-  while (reader_.offset() < kept.offset && (!reader_.available().empty() || reader_.more()))
-    reader_.consume(std::min<std::size_t>(reader_.available().size(), kept.offset - reader_.offset()));
+  reader_.skip_to(kept.offset);
   lines_ = kept.lines;
   events_ = kept.events;
   next_index_ = kept.next_index;

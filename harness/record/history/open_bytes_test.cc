@@ -9,6 +9,7 @@
 
 #include "checker/formats/history_stream.h"
 #include "checker/formats/json/json_lines.h"
+#include "checker/formats/piece_reader.h"
 #include "checker/testing/awkward_events.h"
 #include "harness/record/history/open_sink.h"
 #include "harness/record/history/raw_bytes.h"
@@ -123,6 +124,22 @@ TEST_F(Bytes, ThatAreNotThereAreNamed) {
                                                         file("nowhere") + ": cannot be opened; check the path")));
   EXPECT_THROW(open_bytes(folder_.path().string()), std::system_error);
   EXPECT_THROW(open_sink(file("no/folder")), std::system_error);
+}
+
+TEST_F(Bytes, AreSkippedToTheSamePositionWithAndWithoutSeeking) {
+  const std::string text = lines(300);
+  for (const char* name : {"h.jsonl", "h.jsonl.gz"}) {
+    write(name, text);
+    const auto bytes = open_bytes(file(name));
+    checker::PieceReader reader(*bytes, 100);
+    for (std::size_t position = 0, step = 0; position < text.size(); position += step++) {
+      reader.skip_to(position);
+      reader.more();
+      ASSERT_EQ(reader.offset(), position) << name;
+      ASSERT_FALSE(reader.available().empty());
+      ASSERT_EQ(reader.available(), text.substr(position, reader.available().size())) << name;
+    }
+  }
 }
 
 }  // namespace

@@ -41,6 +41,11 @@ std::size_t FileBytes::read(std::span<char> into) {
   return size;
 }
 
+bool FileBytes::skip(std::uint64_t bytes) {
+  at_ += bytes;
+  return true;
+}
+
 std::size_t JoinedBytes::read(std::span<char> into) {
   for (; part_ < parts_.size(); ++part_) {
     if (const std::size_t size = parts_[part_]->read(into); size > 0) return size;

@@ -19,6 +19,7 @@ class FileBytes final : public checker::ByteSource {
   FileBytes(os::Descriptor file, std::string name) : file_(std::move(file)), name_(std::move(name)) {}
   std::size_t read(std::span<char> into) override;
   void rewind() override { at_ = 0; }
+  bool skip(std::uint64_t bytes) override;
 
  private:
   os::Descriptor file_;
