@@ -12,6 +12,7 @@
 #include "harness/cluster/adapter/adapter_program.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/guarded_sandbox.h"
+#include "harness/run/process/program.h"
 #include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
@@ -36,6 +37,7 @@ int check_and_tell(const std::vector<std::string>& command) {
                                  : fmt::format("The adapter failed {} of {} tests; see "
                                                "docs/reference/adapter-protocol.md",
                                                broken, trials.size()));
+  if (broken == 0) print_next({"init", "my-server", "--client", "adapter"});
   std::fflush(stdout);
   return static_cast<int>(broken == 0 ? ExitCode::valid : ExitCode::violated);
 }

@@ -95,11 +95,14 @@ int compare(const CompareFlags& flags) {
   std::vector<ComparedRun> table;
   std::map<std::uint64_t, std::string> schedule_of_seed;
   ExitCode code = ExitCode::valid;
+  fs::path worst_run;
   const auto add_row = [&](const RunSpec& run, const RunOutcome& outcome) {
     const ComparedRun& row = table.emplace_back(compared_run(run, outcome));
     os::log_info("{}, seed {}: {}", row.target, row.seed, row.verdict);
-    code = worse(code, outcome.end == RunEnd::rejected ? ExitCode::usage : exit_code_of(outcome.status));
+    const ExitCode own = outcome.end == RunEnd::rejected ? ExitCode::usage : exit_code_of(outcome.status);
+    code = worse(code, own);
     if (!outcome.results) return;
+    if (code == own) worst_run = run.directory;
     const std::string schedule = read_file(RunDirectory(run.directory).schedule());
     if (schedule_of_seed.try_emplace(row.seed, schedule).first->second == schedule) return;
     os::log_info(
@@ -114,11 +117,7 @@ int compare(const CompareFlags& flags) {
     code = worse(code, ExitCode::inconclusive);
   }
   fmt::print("{}", flags.json ? to_json(table) + "\n" : to_table(table));
-  const auto has_failed = [](const ComparedRun& row) {
-    return row.verdict == "invalid" || row.verdict == "unavailable";
-  };
-  if (const auto failed = std::ranges::find_if(table, has_failed); failed != table.end() && !flags.json)
-    print_next({"report", failed->folder});
+  if (!flags.json && !worst_run.empty()) print_next({"report", as_typed(worst_run)});
   return static_cast<int>(code);
 }
 

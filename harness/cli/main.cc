@@ -163,7 +163,12 @@ int parse_and_run(int argc, char** argv, const std::optional<std::string>& first
   app.formatter(std::make_shared<HelpFormatter>());
   app.require_subcommand(1);
   std::vector<std::pair<CLI::App*, Action>> actions;
+  // Declaring the flags of all commands takes longer than checking a small history.
+  const std::string_view first = argc > 1 ? argv[1] : "";
+  const bool needs_all = first == "help" || first == "complete" ||
+                         std::ranges::find(subcommands, first, &Subcommand::name) == std::end(subcommands);
   for (const Subcommand& subcommand : subcommands) {
+    if (!needs_all && subcommand.name != first) continue;
     CLI::App* command = app.add_subcommand(subcommand.name, subcommand.summary)->group(subcommand.group);
     actions.emplace_back(command, subcommand.declare(*command));
   }

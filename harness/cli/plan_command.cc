@@ -27,6 +27,14 @@ struct PlanFlags {
   std::string binary;  // empty: the target's program
 };
 
+CommandArguments run_command(const PlanFlags& flags) {
+  CommandArguments arguments{"run", flags.plan};
+  for (const std::string& setting : flags.overrides) arguments.push_back("--set=" + setting);
+  if (flags.seed) arguments.push_back(fmt::format("--seed={}", *flags.seed));
+  if (!flags.binary.empty()) arguments.push_back("--binary=" + flags.binary);
+  return arguments;
+}
+
 int check_plans(const PlanFlags& flags) {
   const std::filesystem::path file = find_plan(flags.plan, config_directory());
   // Choices that are drawn differ from seed to seed. So without a seed they are tried, but not shown.
@@ -42,6 +50,7 @@ int check_plans(const PlanFlags& flags) {
       "{} is valid, and {}; target binary: {}", as_typed(file),
       test.settings().hosts.empty() ? "this machine can run it" : "its hosts will be checked when a run starts",
       test.build.string());
+  os::log_info("next: {}", ordeal_command(run_command(flags)));  // the standard output is the plan
   return static_cast<int>(ExitCode::valid);
 }
 

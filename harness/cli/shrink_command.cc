@@ -92,13 +92,17 @@ int shrink(const ShrinkFlags& flags) {
   if (small.scenario) write_scenario(*small.scenario, scenario, run.test, folder);
   if ((small.plan || small.scenario) && !flags.control.empty())
     fmt::print("control      passed on {}\n", flags.control);
-  if (small.scenario) {
+  if (small.scenario && run.test.clock.is_simulated &&
+      !flags.regression) {  // it may fail only with this seed and build
+    CommandArguments again{"shrink", flags.run, "--regression"};
+    if (!flags.binary.empty()) again.push_back("--binary=" + flags.binary);
+    if (!flags.control.empty()) again.push_back("--control=" + flags.control);
+    print_next(again);
+  } else if (small.scenario) {
     fmt::print("next         install -D -m 644 {} {}  # the jobs of `ordeal init --ci` run it\n",
                shell_word(as_typed(scenario)), shell_word(unused_regression_file(run.results->fingerprint)));
-  } else if (small.plan) {
-    print_next({"report", flags.run, "--bundle"});
   } else {
-    print_next({flags.regression && run.test.clock.is_simulated ? "shrink" : "replay", flags.run});
+    print_next({"report", flags.run, "--bundle"});
   }
   return static_cast<int>(small.plan || small.scenario ? ExitCode::valid : ExitCode::inconclusive);
 }

@@ -16,10 +16,14 @@ namespace {
 struct Habit {
   std::string_view word;
   std::string_view cure;
+  std::string_view command{};  // empty: any
 };
 constexpr std::string_view other_machines =
     "use --nodes 5 for a local cluster, or --set 'hosts=[user@a, user@b, user@c]' for remote hosts";
 constexpr std::string_view ways_in = "ordeal uses your SSH configuration, so set the user and key in ~/.ssh/config";
+constexpr std::string_view campaign_length = "use --budget for the length of a campaign, such as --budget 10m";
+constexpr std::string_view plan_setting =
+    "use this flag with `ordeal run`, or `set: [nodes=3, clients=6, rate=100]` for a plan in a campaign file";
 constexpr Habit habits[] = {
     {"test",
      "use `ordeal run PLAN`, such as `ordeal run quickstart`, or `ordeal run --maelstrom FILE -w WORKLOAD` for a "
@@ -38,6 +42,12 @@ constexpr Habit habits[] = {
     {"--password", ways_in},
     {"--ssh-private-key", ways_in},
     {"--no-ssh", "omit it, because nodes run on this machine unless the plan sets `hosts`"},
+    {"--test-count", campaign_length, "campaign"},
+    {"--time-limit", campaign_length, "campaign"},
+    {"--nodes", plan_setting, "campaign"},
+    {"--node-count", plan_setting, "campaign"},
+    {"--concurrency", plan_setting, "campaign"},
+    {"--rate", plan_setting, "campaign"},
 };
 
 std::vector<std::string> commands_of(const CLI::App& app) {
@@ -72,12 +82,6 @@ std::string about_flag(const CLI::App& app, const std::string& flag, const std::
     if (is_among(flags_of(*chosen), flag)) return fmt::format("put it after `{}`", chosen->get_name());
   }
   if (is_among(known, flag)) return fmt::format("use {}", flag);
-  if (app.get_name() == "campaign") {
-    if (flag == "--test-count" || flag == "--time-limit")
-      return "use --budget for the length of a campaign, such as --budget 10m";
-    if (is_among({"--nodes", "--node-count", "--concurrency", "--rate"}, flag))
-      return "use this flag with `ordeal run`, or `set: [nodes=3, clients=6, rate=100]` for a plan in a campaign file";
-  }
   const bool of_plan = std::ranges::any_of(plan_rows(), [&](const ListRow& row) { return "--" + row.name == flag; });
   if (of_plan && is_among(known, "--set")) return fmt::format("use --set {}=...", flag.substr(2));
   const std::string_view near = similar_word(flag, {known.begin(), known.end()});
@@ -87,7 +91,9 @@ std::string about_flag(const CLI::App& app, const std::string& flag, const std::
 std::string about(const CLI::App& app, const std::string& word, const std::string& called) {
   const bool is_flag = word.size() > 1 && word.starts_with('-') && word.find_first_not_of('-') != std::string::npos;
   const std::string name = is_flag ? flag_in(word) : word;
-  const auto habit = std::ranges::find(habits, std::string_view(name), &Habit::word);
+  const auto habit = std::ranges::find_if(habits, [&](const Habit& one) {
+    return one.word == name && (one.command.empty() || one.command == app.get_name());
+  });
   const std::vector<std::string> commands = commands_of(app);
   if (!is_flag && commands.empty())
     return fmt::format("{}: unexpected argument; run `{} --help` for usage", word, called);

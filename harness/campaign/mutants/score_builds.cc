@@ -191,6 +191,7 @@ int score_mutants(const ScoreRequest& flags) {
   fmt::print(json_alone ? stderr : stdout, "\n{}", scores_table(scores));
   if (json_alone) fmt::print("{}", to_json(scores));
   if (!flags.json_file.empty()) write_file(flags.json_file, to_json(scores));
+  if (!json_alone) print_next({"serve", "--store", as_typed(fs::absolute(flags.store))});
   if (unfinished.empty()) return exit_code_of(scores);
   fmt::print(stderr, "\ninterrupted; the table omits these unfinished mutants: {}\n", fmt::join(unfinished, ", "));
   return static_cast<int>(worse(static_cast<ExitCode>(exit_code_of(scores)), ExitCode::inconclusive));

@@ -3,10 +3,10 @@
 
 #pragma once
 
+#include <filesystem>
 #include <functional>
 #include <string>
 
-#include <filesystem>
 #include "harness/campaign/summary/campaign_summary.h"
 
 namespace ordeal::harness {

@@ -82,7 +82,8 @@ std::string headline_with(const CampaignSummary& night, std::string (*quote)(con
   const auto runs =
       static_cast<std::uint64_t>(night.failed + night.passed + night.silent + std::ssize(night.harness_failures));
   text += night.failed > 0
-              ? fmt::format("; {} of {} failed, {} passed", night.failed, counted(runs, "run"), night.passed)
+              ? fmt::format("; {} of {} failed, {} passed", grouped(static_cast<std::uint64_t>(night.failed)),
+                            counted(runs, "run"), grouped(static_cast<std::uint64_t>(night.passed)))
               : fmt::format("; {} passed", counted(static_cast<std::uint64_t>(night.passed), "run"));
   if (night.silent > 0) text += fmt::format(", {} inconclusive", night.silent);
   if (!night.harness_failures.empty()) text += ", " + counted(night.harness_failures.size(), "harness failure");

@@ -137,6 +137,7 @@ TEST_F(OnAdapterTargets, TheConformanceTestTellsAnAdapterFromOneThatIsNone) {
   const EndedProgram good = ordeal({"adapter", "check", "python3", TEST_ADAPTER});
   EXPECT_EQ(good.exit_code, 0) << good.output;
   EXPECT_THAT(good.output, HasSubstr("The adapter passed all tests."));
+  EXPECT_THAT(good.output, HasSubstr(" init my-server --client adapter"));
   const EndedProgram bad = ordeal({"adapter", "check", "python3", TEST_ADAPTER, "twice"});
   EXPECT_EQ(bad.exit_code, 1) << bad.output;
   EXPECT_THAT(bad.output, HasSubstr("The adapter failed 1 of 10 tests"));

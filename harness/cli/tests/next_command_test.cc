@@ -46,5 +46,10 @@ TEST_F(OrdealRuns, SuggestADiagramOfAViolationWithTheSameFlags) {
   EXPECT_TRUE(fs::exists(folder_ / "violation.svg"));
 }
 
+TEST_F(OrdealRuns, SuggestRunningAPlanWithTheFlagsOfItsCheck) {
+  EXPECT_THAT(ordeal({"plan", "check", "short.yaml", "--set", "nodes=5", "--seed", "3"}).err,
+              testing::EndsWith(" run short.yaml --set=nodes=5 --seed=3\n"));
+}
+
 }  // namespace
 }  // namespace ordeal::harness

@@ -220,6 +220,7 @@ TEST_F(Compare, RunsTheSamePlanOnEachTargetAndKeepsTheRuns) {
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
   EXPECT_THAT(ended.output, AllOf(HasSubstr("max stall by fault"), HasSubstr("kill leader"),
                                   Not(HasSubstr("different fault schedule"))));
+  EXPECT_THAT(ended.output, testing::ContainsRegex("next .* report .*/side-"));
   const fs::path store = folder_.path() / "store";
   EXPECT_EQ(text_of(store / "side-raftd/latest/schedule.jsonl"), text_of(store / "side-changed/latest/schedule.jsonl"));
   EXPECT_THAT(text_of(store / "side-changed/latest/results.json"), HasSubstr(R"("seed": 7)"));

@@ -1,10 +1,11 @@
 #include "harness/run/process/program.h"
 
+#include <fmt/format.h>
+
+#include <cstdio>
 #include <string>
 #include <system_error>
 
-#include <fmt/format.h>
-#include <cstdio>
 #include "harness/cluster/builds/find_binary.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/spec/schema/shell_word.h"
