@@ -37,7 +37,7 @@ HistoryStatistics JsonLinesStream::read_statistics() {
 
 void JsonLinesStream::count_scanned(const CompactEvent& event, std::string_view line) {
   const bool may_have_error = event.type == EventType::fail || event.type == EventType::info;
-  counted_->observe(event, vocabulary_, JsonScanner::time_in(line), may_have_error ? JsonScanner::error_in(line) : "");
+  counted_->observe(event, vocabulary_, scanner_.time(), may_have_error ? JsonScanner::error_in(line) : "");
 }
 
 void JsonLinesStream::consume_event(std::size_t bytes, std::uint64_t index) {

@@ -20,18 +20,6 @@ bool take(const char*& at, const char (&text)[size]) {
   return true;
 }
 
-// Like scan_digits(), but does not compute the value.
-const char* skip_digits(const char* at) {
-  const char* const begin = at;
-  unsigned digits = 0;
-  do {
-    digits = digits_at_front(word_at(at));
-    at += digits;
-  } while (digits == 8 && at - begin <= 18);
-  if (at == begin || at - begin > 18 || (*begin == '0' && at - begin > 1)) return nullptr;
-  return at;
-}
-
 // The closing quote of the string that starts at `at`; nullptr if the string contains an escape or a control character.
 const char* end_of_string(const char* at) {
   while (true) {
@@ -80,12 +68,13 @@ bool take_scalar(const char*& at, Value& value) {
 
 // Everything before the name of the operation.
 template <typename AnyEvent>
-bool take_start(const char*& at, AnyEvent& event) {
-  std::uint64_t process = 0;
+bool take_start(const char*& at, AnyEvent& event, std::chrono::nanoseconds& time) {
+  std::uint64_t process = 0, time_ns = 0;
   if (!take(at, "{\"index\":") || (at = scan_digits(at, event.index)) == nullptr) return false;
-  if (!take(at, ",\"time\":") || (at = skip_digits(at)) == nullptr) return false;
+  if (!take(at, ",\"time\":") || (at = scan_digits(at, time_ns)) == nullptr) return false;
   if (!take(at, ",\"process\":") || (at = scan_digits(at, process)) == nullptr) return false;
   event.process = static_cast<Process>(process);
+  time = std::chrono::nanoseconds(time_ns);
   return take(at, ",\"type\":\"") && take_type(at, event.type) && take(at, ",\"f\":\"");
 }
 
@@ -174,7 +163,7 @@ const char* JsonScanner::scan_value(const char* at, CompactEvent& event) {
   event.value = Atom();
   event.second = Atom::absent();
   event.mismatch = false;
-  if (!take_start(at, event) || (at = scan_f(at, event.f)) == nullptr) return nullptr;
+  if (!take_start(at, event, time_) || (at = scan_f(at, event.f)) == nullptr) return nullptr;
   if (take(at, ",\"key\":\"") && (at = scan_key(at, event.key)) == nullptr) return nullptr;
   if (take(at, ",\"value\":") && (at = scan_value(at, event)) == nullptr) return nullptr;
   if (take(at, ",\"node\":\"")) {
@@ -191,22 +180,13 @@ const char* JsonScanner::scan_value(const char* at, CompactEvent& event) {
 }
 
 const char* JsonScanner::scan_in_full(const char* at, Event& event) {
-  const char* const begin = at;
-  if (!take_start(at, event) || !take_text(at, event.f)) return nullptr;
+  if (!take_start(at, event, event.time) || !take_text(at, event.f)) return nullptr;
   if (event.f.empty() || event.f == "cas" || canonical_function(event.f) != event.f) return nullptr;
   if (take(at, ",\"key\":\"") && !take_text(at, event.key.emplace())) return nullptr;
   if (take(at, ",\"value\":") && !take_scalar(at, event.value)) return nullptr;
   if (take(at, ",\"node\":\"") && !take_text(at, event.node)) return nullptr;
   if (take(at, ",\"error\":\"") && !take_text(at, event.error)) return nullptr;
-  event.time = time_in({begin, at});
   return take(at, "}\n") ? at : nullptr;
-}
-
-[[gnu::flatten]] std::chrono::nanoseconds JsonScanner::time_in(std::string_view line) {
-  constexpr std::string_view before_index = "{\"index\":", before_time = ",\"time\":";
-  std::uint64_t time = 0;
-  scan_digits(skip_digits(line.data() + before_index.size()) + before_time.size(), time);
-  return std::chrono::nanoseconds(time);
 }
 
 // The error is the last field, and no string contains a quote.

@@ -31,8 +31,8 @@ class JsonScanner {
   // Like scan(), but fills a default-constructed Event and needs no vocabulary. Also rejects every cas.
   static const char* scan_in_full(const char* at, Event& event);
 
-  // The fields that a CompactEvent lacks, from a line that scan() accepts.
-  static std::chrono::nanoseconds time_in(std::string_view line);
+  // The fields that a CompactEvent lacks, of the line that scan() has just accepted.
+  std::chrono::nanoseconds time() const { return time_; }
   static std::string_view error_in(std::string_view line);
 
  private:
@@ -61,6 +61,7 @@ class JsonScanner {
   const char* scan_text(const char* at, Atom& atom);
 
   Vocabulary& vocabulary_;
+  std::chrono::nanoseconds time_{0};
   Cache<KeyId> keys_;
   Cache<Atom> texts_;
   Cache<Verb> verbs_;

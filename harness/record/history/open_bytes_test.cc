@@ -130,7 +130,8 @@ TEST_F(Bytes, AreSkippedToTheSamePositionWithAndWithoutSeeking) {
   const std::string text = lines(300);
   for (const char* name : {"h.jsonl", "h.jsonl.gz"}) {
     write(name, text);
-    const auto bytes = open_bytes(file(name));
+    const auto bytes = open_joined({file(name)});
+    EXPECT_EQ(bytes->skip(0), !file(name).ends_with(".gz"));
     checker::PieceReader reader(*bytes, 100);
     for (std::size_t position = 0, step = 0; position < text.size(); position += step++) {
       reader.skip_to(position);

@@ -37,6 +37,7 @@ class JoinedBytes final : public checker::ByteSource {
   std::vector<File> files() override { return files_; }
   std::size_t read(std::span<char> into) override;
   void rewind() override;
+  bool skip(std::uint64_t bytes) override { return parts_.size() == 1 && parts_.front()->skip(bytes); }
 
  private:
   std::vector<std::unique_ptr<checker::ByteSource>> parts_;
