@@ -150,6 +150,7 @@ void JudgeGuesser::see(const CompactEvent& event, const Vocabulary& vocabulary) 
   if (event.value.is_named() && vocabulary.verb_name(event.f) == "inc") {
     times_ = times_ || vocabulary.named(event.value).get_if<List>() != nullptr;
   }
+  // The verbs before `acquire` belong to registers, so their names need no comparison.
   if (!tokens_ && event.f >= verb::acquire && acquires_lock(vocabulary.verb_name(event.f)).value_or(false)) {
     const Value answer = vocabulary.value(event.value);
     tokens_ = fencing_token(answer) && (answer.get_if<Map>() != nullptr || !written_.numbers);

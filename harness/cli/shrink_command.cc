@@ -92,8 +92,8 @@ int shrink(const ShrinkFlags& flags) {
   if (small.scenario) write_scenario(*small.scenario, scenario, run.test, folder);
   if ((small.plan || small.scenario) && !flags.control.empty())
     fmt::print("control      passed on {}\n", flags.control);
-  if (small.scenario && run.test.clock.is_simulated &&
-      !flags.regression) {  // it may fail only with this seed and build
+  // A scenario that was shrunk deterministically may fail only with this seed and build.
+  if (small.scenario && run.test.clock.is_simulated && !flags.regression) {
     CommandArguments again{"shrink", flags.run, "--regression"};
     if (!flags.binary.empty()) again.push_back("--binary=" + flags.binary);
     if (!flags.control.empty()) again.push_back("--control=" + flags.control);
