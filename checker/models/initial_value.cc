@@ -28,6 +28,7 @@ std::optional<InitialValue> seen_by(Observer observer, EventSource& source, Fail
   for (std::span<const CompactEvent> batch = source.next(); !batch.empty() && seen < enough_events;
        batch = source.next()) {
     for (const CompactEvent& event : batch) {
+      if (observer.is_done_with(event.key)) continue;
       std::optional<CompactEvent>& call = open[event.process];
       if (event.type == EventType::invoke) {
         observer.called(event);
@@ -86,6 +87,7 @@ struct Object {
   std::vector<Atom> carried;                        // the arguments of all operations that were called on it
   std::vector<std::pair<Atom, Atom>> failed_swaps;  // expected and new value; these are not in `carried`
   std::uint64_t seen_changed = no_event;            // the event that showed that it had changed since the start
+  std::size_t early_calls = 0;                      // made before that, and not successful yet
   bool is_settled = false;                          // it has voted, or never will
 
   void carry(Atom value) {
@@ -101,17 +103,21 @@ class Begins {
   Begins(const Model& model, Vocabulary& vocabulary, FailedSwaps failed)
       : model_(model), vocabulary_(vocabulary), failed_swaps_(std::move(failed)) {}
 
+  bool is_done_with(KeyId key) const { return key < done_.size() && done_[key]; }
+
   void called(const CompactEvent& call) {
     if (model_.name == ModelName::multi_register) {
-      for_each_access(call, call.value, [&](Object& object, const RegisterAccess& access) {
+      return for_each_access(call, call.value, [&](Object& object, const RegisterAccess& access) {
         if (access.writes) object.carry(vocabulary_.atom(access.value));
       });
-    } else if (failed_swaps_.contains(call.index) && !call.value.is_nil()) {
-      Object& object = objects_[call.key];
+    }
+    Object& object = objects_[call.key];
+    if (call.index <= object.seen_changed) ++object.early_calls;
+    if (failed_swaps_.contains(call.index) && !call.value.is_nil()) {
       if (object.failed_swaps.size() < Object::most_carried) object.failed_swaps.emplace_back(call.value, call.second);
     } else if (!verb::reads(call.f)) {
       const Atom carried = call.f == verb::cas ? call.second : call.f == verb::remove ? Atom() : call.value;
-      objects_[call.key].carry(carried);
+      object.carry(carried);
     }
   }
 
@@ -124,9 +130,15 @@ class Begins {
       return;
     }
     Object& object = objects_[call.key];
-    if (verb::reads(call.f)) return saw(object, completion.value, call, completion);
+    if (call.index <= object.seen_changed) --object.early_calls;
     if (call.f == verb::cas) saw(object, call.value, call, completion);
-    object.changed(completion.index);
+    verb::reads(call.f) ? saw(object, completion.value, call, completion) : object.changed(completion.index);
+    // Except in a list, only a call from before the first change can reveal the initial value.
+    const bool is_hidden =
+        object.seen_changed != no_event && object.early_calls == 0 && model_.name != ModelName::list_append;
+    if (call.key == no_key || !(object.is_settled || is_hidden)) return;
+    if (call.key >= done_.size()) done_.resize(call.key + 1);
+    done_[call.key] = true;
   }
 
   std::optional<InitialValue> seen() const { return votes_.winner(vocabulary_); }
@@ -182,6 +194,7 @@ class Begins {
   FailedSwaps failed_swaps_;
   std::unordered_map<std::string, KeyId> names_;  // keys of registers that are named within a value
   boost::unordered_flat_map<KeyId, Object> objects_;
+  std::vector<bool> done_;  // by key
   Votes votes_;
 };
 
@@ -190,6 +203,8 @@ class Begins {
 class FirstRevision {
  public:
   explicit FirstRevision(const Vocabulary& vocabulary) : vocabulary_(vocabulary) {}
+
+  static bool is_done_with(KeyId /*key*/) { return false; }
 
   void called(const CompactEvent& call) {
     before_[call.process] = certain_;

@@ -75,6 +75,22 @@ TEST(InitialValue, IsTheOneThatMostKeysShow) {
   EXPECT_TRUE(seen->agreed);
 }
 
+TEST(InitialValue, IsTheSameWithAndWithoutAKey) {
+  std::mt19937_64 random(42);
+  for (const ModelName model : {ModelName::cas_register, ModelName::kv, ModelName::kv_append, ModelName::list_append}) {
+    for (int round = 0; round < 1'000; ++round) {
+      History history = model_history(random, {.model = model, .most_operations = 8, .wrong_percent = 100});
+      const auto seen_with = [&](const std::optional<std::string>& key) {
+        for (Event& event : history) event.key = key;
+        HistorySource source(history);
+        const InitialValue seen = initial_value(source, model_of(model)).value_or(InitialValue());
+        return std::pair(to_string(seen.value), seen.event);
+      };
+      ASSERT_EQ(seen_with("x"), seen_with(std::nullopt)) << "round " << round;
+    }
+  }
+}
+
 TEST(InitialValue, IsNotAgreedWhenEachKeyShowsAnotherOne) {
   const auto agreed = [](const std::string& text) {
     History history = history_of(text);
