@@ -57,6 +57,7 @@ mutant_test(dedup-not-in-snapshot status scenario ${testdata}/restore-sessions.y
 mutant_test(checkquorum-off-bridge availability scenario ${testdata}/leader-behind-bridge.yaml)
 mutant_test(vote-volatile raft scenario vote-survives-restart --target=raftd-events)
 mutant_test(wal-resurrect-overwritten raft scenario restart-after-truncation --target=raftd-events)
+mutant_test(snap-config-uncommitted steps scenario ${testdata}/undecided-removals.yaml)
 mutant_test(transfer-drop steps scenario failed-hand-over-ends)
 set(contention run ${testdata}/contention.yaml --seed=1)
 mutant_test(txn-last-compare bank ${contention} --set=workload.name=bank)

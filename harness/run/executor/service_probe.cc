@@ -27,6 +27,18 @@ bool is_one_of(const nemesis::Fault& fault) {
   return (std::holds_alternative<Kinds>(fault) || ...);
 }
 
+// Those of the nodes that each of them lists as a member; none if one does not respond.
+nemesis::Nodes listed_by_all(const nemesis::Nodes& nodes, nemesis::Control& control) {
+  nemesis::Nodes listed = nodes;
+  for (const nemesis::Node& asked : nodes) {
+    const auto members = control.members(asked, std::chrono::seconds(2));
+    if (!members) return {};
+    std::erase_if(listed,
+                  [&](const auto& node) { return std::ranges::count(*members, node, &nemesis::Member::node) == 0; });
+  }
+  return listed;
+}
+
 }  // namespace
 
 StepOutcome Executor::probe_service(const script::Step& step, const std::string& missed) {
@@ -90,11 +102,20 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   }
   // The configuration is part of the log, so voters that have committed the same entries must agree on it.
   if (all_caught_up && script::awaited<script::SameMembers>(step)) {
-    const script::SameMembers among{{healthy.begin(), healthy.end()}};
-    const Observation agreed = poll(service_bound_, [&] { return observe(among); });
-    if (agreed.holds == false) {
-      return outcome(StepEnd::violated, "voters that have committed the same log disagree: " + agreed.seen);
+    nemesis::Nodes level;
+    if (!has_active_fault() && faults_.damaged().empty()) {
+      for (const MemberProgress& member : await_indexes(listed_by_all(voters(), environment_.control), timeout)) {
+        if (member.state == MemberProgress::State::converged) level.insert(member.node);
+      }
     }
+    const Observation agreed = poll(service_bound_, [&] {
+      // A node whose removal was attempted is still a member as long as the others say so.
+      nemesis::Nodes among = listed_by_all(level, environment_.control);
+      among.insert(healthy.begin(), healthy.end());
+      return observe(script::SameMembers{{among.begin(), among.end()}});
+    });
+    if (agreed.holds == false)
+      return outcome(StepEnd::violated, "voters that have committed the same log disagree: " + agreed.seen);
   }
   return outcome(StepEnd::missed, serves);
 }
