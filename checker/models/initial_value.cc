@@ -28,7 +28,7 @@ std::optional<InitialValue> seen_by(Observer observer, EventSource& source, Fail
   for (std::span<const CompactEvent> batch = source.next(); !batch.empty() && seen < enough_events;
        batch = source.next()) {
     for (const CompactEvent& event : batch) {
-      if (observer.is_done_with(event.key)) continue;
+      if (event.f != verb::cas && observer.is_done_with(event.key)) continue;  // `failed` must be complete
       std::optional<CompactEvent>& call = open[event.process];
       if (event.type == EventType::invoke) {
         observer.called(event);

@@ -91,6 +91,14 @@ TEST(InitialValue, IsTheSameWithAndWithoutAKey) {
   }
 }
 
+TEST(InitialValue, IsNotHiddenByACasThatFailsAfterTheLastEarlyRead) {
+  History history =
+      history_of("0 invoke read; 1 invoke write 1; 1 ok write 1; 1 invoke cas [5 7]; 0 ok read 7; 1 fail cas [5 7]");
+  for (Event& event : history) event.key = "x";
+  HistorySource source(history);
+  EXPECT_EQ(initial_value(source, model_of(ModelName::cas_register)).value_or(InitialValue()).value, Value(7));
+}
+
 TEST(InitialValue, IsNotAgreedWhenEachKeyShowsAnotherOne) {
   const auto agreed = [](const std::string& text) {
     History history = history_of(text);
