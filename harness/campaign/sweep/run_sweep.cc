@@ -13,10 +13,11 @@
 namespace ordeal::harness {
 namespace {
 
-void show_sweep_progress(const SweepReport& report, std::chrono::nanoseconds spent, std::size_t runs,
+void show_sweep_progress(const Sweep& sweep, std::chrono::nanoseconds spent, std::size_t runs,
                          const std::optional<std::chrono::nanoseconds>& budget) {
+  const SweepReport report = sweep.report();
   if (report.singles.total == 0) return os::log_info("listing the points: {} left", counted(report.gaps.size(), "run"));
-  const std::chrono::nanoseconds estimate = spent / runs * (report.singles.total - report.singles.tried);
+  const std::chrono::nanoseconds estimate = spent / runs * sweep.queued_runs();
   const auto left = std::max<std::chrono::nanoseconds>(budget ? *budget - spent : estimate, std::chrono::seconds(1));
   os::log_info("{} About {} left.", report.headline(), duration_text(left));
 }
@@ -41,7 +42,7 @@ void execute_sweep(Sweep& sweep, const SweepLimits& limits) {
     must_stop |= !limits.keeps_going && (has_failed || outcome.status == RunStatus::harness_failure);
     if (Clock::now() < shown + std::chrono::seconds(20)) return;
     shown = Clock::now();
-    show_sweep_progress(sweep.report(), shown - began, started, limits.budget);
+    show_sweep_progress(sweep, shown - began, started, limits.budget);
   };
   run_batch({.next = next, .finished = finished, .should_stop = [&] { return must_stop; }},
             limits.budget ? limits.batch.within(*limits.budget) : limits.batch);
@@ -71,8 +72,8 @@ ExitCode run_sweep(const SweepSubject& subject, const SweepOptions& options, con
   write_file(sweep.directory() / "sweep.html", report.html());
   fmt::print("{}", report.text(sweep.directory()));
   if (report.singles.tried < report.singles.total)
-    fmt::print("To try the rest, repeat this command with --resume{}.\n",
-               report.failures.empty() ? "" : " --keep-going");
+    fmt::print("To try the rest, repeat this command with --resume{}{}.\n",
+               report.failures.empty() ? "" : " --keep-going", options.shard.n > 1 ? " and without --shard" : "");
   if (!report.failures.empty() && !report.failures.begin()->second.result.run.empty())
     print_next({"shrink", as_typed(sweep.directory() / report.failures.begin()->second.result.run)});
   return worse(report.exit_code(), interrupted() ? ExitCode::inconclusive : ExitCode::valid);

@@ -167,7 +167,8 @@ TEST_F(DeterministicMode, SweepsFindAnEarlyAcknowledgementAndPassItsCorrectTwin)
 
 TEST_F(DeterministicMode, SweepsCompleteWhatAShardHasLeftEvenOnASingleNode) {
   write_all(folder_ / "steps.yaml", "{name: steps, description: x, nodes: 1, steps: [invoke: {at: n1, write: 1}]}");
-  EXPECT_TRUE(contains(ordeal({"scenario", "./steps.yaml", "--sweep", "--shard=1/2"}).out, "To try the rest"));
+  EXPECT_TRUE(contains(ordeal({"scenario", "./steps.yaml", "--sweep", "--shard=1/2"}).out,
+                       "To try the rest, repeat this command with --resume and without --shard."));
   const Finished correct = ordeal({"scenario", "./steps.yaml", "--sweep", "--resume"});
   EXPECT_EQ(correct.exit_code, 0) << correct.err;
   EXPECT_TRUE(contains(correct.out, "raftd recovered from each"));
