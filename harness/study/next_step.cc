@@ -22,7 +22,7 @@ CommandArguments step_after(const RunDirectory& run) try {
     return {"replay", path, "--real-time", "--times", "3", "--jobs", "1"};
   }
   const bool is_shrunk = exists(run.regression()) || exists(run.shrunk_scenario()) || exists(run.shrunk_plan());
-  if (is_shrunk || needs_control(results)) return {"report", path, "--bundle"};
+  if (is_shrunk || results.plan == regression_name || needs_control(results)) return {"report", path, "--bundle"};
   return {"shrink", path, "--regression", "--budget", "2m"};
 } catch (const std::runtime_error&) {  // the results are missing or damaged
   return {"check", as_typed(run.path())};

@@ -154,6 +154,32 @@ TEST_F(DeterministicMode, WritesARegressionTestThatFailsWithOtherSeedsUntilTheFi
   EXPECT_TRUE(contains(ordeal({"report", "run", "--bundle"}).out, "regression.yaml"));
 }
 
+TEST_F(DeterministicMode, WritesARegressionTestThatAFixPassesEvenWithoutTimeToShrink) {
+  write_target("rm -f data/*");
+  // The node syncs nothing while its disk is slow.
+  write_all(folder_ / "idle.yaml", R"(name: idle
+description: x
+exploratory: yes
+nodes: 1
+steps:
+  - sleep: 1s
+  - invoke: {at: n1, write: 41}
+  - slow-disk: {nodes: n1, delay: 5ms, duration: 50ms}
+  - kill: {target: all, duration: 50ms}
+  - sleep: 1s
+  - invoke: {at: n1, read: linearizable}
+)");
+  const Words scenario{"scenario", "--target=./mine.yaml", "--deterministic"};
+  ASSERT_EQ(ordeal(with(scenario, {"./idle.yaml", "--run-dir=run"})).exit_code, 1);
+  EXPECT_TRUE(contains(ordeal({"shrink", "run", "--regression", "--budget=1ms"}).err, "a larger --budget"));
+  const Finished unfixed = ordeal(with(scenario, {"run/regression.yaml"}));
+  EXPECT_EQ(unfixed.exit_code, 1);
+  EXPECT_FALSE(contains(unfixed.out, " shrink "));
+  write_target("");
+  EXPECT_EQ(ordeal(with(scenario, {"./idle.yaml"})).exit_code, 2);
+  EXPECT_EQ(ordeal(with(scenario, {"run/regression.yaml"})).exit_code, 0);
+}
+
 TEST_F(DeterministicMode, SweepsFindAnEarlyAcknowledgementAndPassItsCorrectTwin) {
   write_all(folder_ / "steps.yaml",
             "{name: steps, description: x, steps: [await: {leader: L}, invoke: {at: L, write: 1}]}");

@@ -293,6 +293,19 @@ Script up_to_time(Script of_plan, script::Duration end) {
   return of_plan;
 }
 
+Script with_only_faults(Script script, const std::set<std::string>& kinds) {
+  for (Step& step : std::exchange(script.steps, {})) {
+    if (const auto* inject = std::get_if<Inject>(&step.action);
+        inject && !kinds.contains(nemesis::kind_of(inject->fault))) {
+      if (!inject->duration || !inject->name.empty() || inject->is_scheduled()) continue;
+      step.action = script::Await{script::Elapsed{*inject->duration}};
+    }
+    script.steps.push_back(std::move(step));
+  }
+  remove_lines(script, 0, 0);  // only the steps that name a removed fault
+  return script;
+}
+
 std::optional<bool> is_failing(const Rate& rate) {
   constexpr double often = 0.6, seldom = 0.2, wrong = 0.1;
   const double evidence =

@@ -14,6 +14,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "harness/record/results/rate.h"
@@ -33,6 +34,8 @@ script::Script remove_single_steps(script::Script failing, const StillFails& sti
 
 script::Script up_to_line(script::Script script, std::uint64_t last_ended);  // and the step that was running then
 script::Script up_to_time(script::Script of_plan, script::Duration end);
+// Removes the faults of all other kinds. A step that waited for such a fault to end still waits as long.
+script::Script with_only_faults(script::Script script, const std::set<std::string>& kinds);
 
 // A script that fails once may pass the next time. This sequential test (Wald's) decides whether it fails in most runs
 // or in hardly any; nullopt: it needs more runs. It distinguishes 3 of 5 from 1 of 5, and may be wrong once in ten

@@ -142,6 +142,19 @@ steps:
 )")));
 }
 
+TEST(WithOnlyFaults, RemovesTheOtherKindsWithTheStepsThatNameThemAndKeepsTheirTime) {
+  const Script all = script_of(R"(steps:
+  - pause: {as: p, nodes: n1, when: [{acknowledged: 3}], within: 1s}
+  - await: {injected: p}
+  - kill: {as: k, nodes: n2}
+  - pause: {nodes: n3, duration: 2s}
+  - heal: [p, k]
+)");
+  EXPECT_EQ(with_only_faults(all, {"kill", "pause"}), all);
+  EXPECT_EQ(to_yaml(with_only_faults(all, {"kill"})),
+            to_yaml(script_of("steps: [kill: {as: k, nodes: n2}, sleep: 2s, heal: k]")));
+}
+
 TEST(IsFailing, TwoFailuresInARowSayYesAndFourPassesNo) {
   const auto answer = [](int failed, int passed) { return is_failing({.failed = failed, .runs = failed + passed}); };
   EXPECT_EQ(answer(0, 0), std::nullopt);

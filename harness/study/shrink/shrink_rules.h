@@ -14,6 +14,8 @@
 
 namespace ordeal::harness {
 
+inline constexpr const char* regression_name = "regression";  // of the scenario that `--regression` writes
+
 // Whether only a run on a correct build can show that a smaller script still tests something true.
 bool needs_control(const Results& failure);
 

@@ -3,10 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "harness/batch/trial.h"
 #include "harness/record/directory/scratch_directory.h"
+#include "harness/record/events/fault_spans.h"
+#include "harness/record/history/history_source.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/study/bisect/confidence.h"
@@ -27,6 +31,16 @@ constexpr int max_runs_per_test = 12;  // if the test is still undecided then, t
 constexpr int runs_per_measurement = 10;
 constexpr int failures_in_a_row = 5;  // for a candidate of a regression test
 
+std::set<std::string> effective_fault_kinds(const RunDirectory& run) {
+  FaultSpans faults;
+  for_each_event(run.history(), [&](const checker::Event& event) { faults.observe(event); });
+  std::set<std::string> kinds;
+  for (const FaultSpan& fault : faults.spans()) {
+    if (fault.effect) kinds.insert(fault.kind);
+  }
+  return kinds;
+}
+
 class Shrinker {
  public:
   Shrinker(const RecordedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
@@ -35,11 +49,11 @@ class Shrinker {
     make_candidate_ = candidate_of_steps;
     batch_ = batch_.within(options_.budget + options_.overtime);
     Script all = as_shrunk_scenario(steps, *run_.results);
-    if (options_.is_regression) all.settings.name = "regression";
+    if (options_.is_regression) all.settings.name = regression_name;
     const std::string what = "a scenario of " + counted(all.steps.size(), "step");
     // A regression test that fails rarely only needs more runs.
     if (!(options_.is_regression ? fails_once(all, what) : fails(all, what))) return give_up();
-    const Measured best = search(all);
+    const Measured best = search(without_idle_faults({all, last_rate_, last_effects_}));
     return best.rate.failed == 0 ? give_up()
                                  : ShrunkRun{.scenario = result(best, all.steps.size(), to_yaml(best.script))};
   }
@@ -48,7 +62,7 @@ class Shrinker {
     make_candidate_ = candidate_of_faults;
     const std::optional<Script> first = reproduce_plan();
     if (first && options_.is_regression) return shrink_steps(steps_of(*first));
-    Measured best = first ? search(*first) : Measured{};
+    Measured best = first ? search({*first, last_rate_}) : Measured{};
     if (best.rate.failed == 0) return give_up();
     try_triggers(best);
     best.script.settings.seed.reset();  // it fails with other seeds, too
@@ -66,6 +80,7 @@ class Shrinker {
   struct Measured {
     Script script;
     Rate rate;
+    std::multiset<std::string> effects{};  // each kind of fault once per failed run in which it took effect
   };
 
   Script steps_of(const Script& faults) const { return with_schedule(run_.test, to_plan(faults)).script; }
@@ -99,20 +114,39 @@ class Shrinker {
     return fails(exact, counted(all, "fault") + " on the recorded nodes") ? std::optional(exact) : std::nullopt;
   }
 
+  // A failure counts even if some faults had no effect, but a pass does not. Such faults would make a regression test
+  // inconclusive once the bug is fixed, so they are removed whatever the budget.
+  Measured without_idle_faults(const Measured& failing) {
+    if (!options_.is_regression) return failing;
+    std::set<std::string> effective;
+    for (const std::string& kind : failing.effects) {
+      if (std::cmp_greater_equal(2 * failing.effects.count(kind), failing.rate.failed)) effective.insert(kind);
+    }
+    const Script candidate = with_only_faults(failing.script, effective);
+    if (candidate == failing.script || interrupted()) return failing;
+    if (keeps_preconditions(failing.script, candidate) && fails_once(candidate, "only the faults that took effect"))
+      return {candidate, last_rate_, last_effects_};
+    options_.report(
+        "warning: some faults have no effect but could not be removed, so a fixed build may be inconclusive");
+    return failing;
+  }
+
   // Among many candidates, some fail twice in a row by chance. So the last five that were accepted are measured, the
   // smallest first, until one fails in half of its runs, or for a regression test in nine of ten.
-  Measured search(const Script& first) {
-    std::vector<Measured> accepted{{first, last_rate_}};
-    minimize(first, [&](const Script& candidate, const std::string& change) -> std::optional<bool> {
+  Measured search(const Measured& first) {
+    std::vector<Measured> accepted{first};
+    minimize(first.script, [&](const Script& candidate, const std::string& change) -> std::optional<bool> {
       if (time_is_up()) return std::nullopt;
-      if (!keeps_preconditions(first, candidate)) return false;
+      if (!keeps_preconditions(first.script, candidate)) return false;
       if (!(options_.is_regression ? always_fails(candidate, change) : fails(candidate, change))) return false;
-      accepted.push_back({candidate, last_rate_});
+      accepted.push_back({candidate, last_rate_, last_effects_});
       return true;
     });
+    if (time_is_up() && !interrupted()) options_.report("out of time; a larger --budget may give a smaller result");
     if (options_.is_regression && accepted.size() > 5) accepted.erase(accepted.begin() + 1, accepted.end() - 4);
     Measured best{};
     for (int left = 5; left > 0 && !accepted.empty(); --left, accepted.pop_back()) {
+      accepted.back() = without_idle_faults(accepted.back());
       if (!interrupted())
         options_.report(fmt::format("measuring how often {} fails; this can exceed --budget",
                                     best.rate.runs == 0 ? "the result" : "an earlier, larger candidate"));
@@ -165,8 +199,10 @@ class Shrinker {
     const std::optional<Test> test = make_candidate_(run_.test, candidate);
     if (!test) return {};
     slowest_failure_ = std::chrono::seconds(2);
-    const auto record_time = [&](const RunSpec&, const RunOutcome& outcome) {
+    last_effects_.clear();
+    const auto record_failure = [&](const RunSpec& spec, const RunOutcome& outcome) {
       if (outcome.status != RunStatus::failed) return;
+      if (options_.is_regression) last_effects_.merge(effective_fault_kinds(RunDirectory(spec.directory)));
       const auto load = outcome.results->load_ended - outcome.results->load_began;
       slowest_failure_ = std::max(slowest_failure_, std::chrono::ceil<std::chrono::seconds>(load));
     };
@@ -177,7 +213,7 @@ class Shrinker {
                                .times = times,
                                .vary = [&](const Test& one, std::uint64_t) { return vary_seed(one, ++seeds_used_); },
                                .is_enough = [&](const Tally& so_far) { return is_enough(rate_of(so_far)); },
-                               .finished = record_time});
+                               .finished = record_failure});
     last_rate_ = rate_of(tally);
     if (last_rate_.runs == 0 && tally.inconclusive > 0)
       options_.report("all runs were inconclusive: " + tally.last_reason);
@@ -227,6 +263,7 @@ class Shrinker {
   bool any_conclusive_ = false, has_failed_control_ = false;
   std::uint64_t seeds_used_ = 0;             // no seed is used twice, or the search would adapt the script to it
   Rate last_rate_;                           // of the last batch
+  std::multiset<std::string> last_effects_;  // of the last batch; see Measured
   std::chrono::seconds slowest_failure_{0};  // of the last batch, from the start of the load
 };
 
