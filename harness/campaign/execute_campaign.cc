@@ -226,11 +226,13 @@ CampaignSummary execute_campaign(const CampaignRequest& flags) {
   for (std::size_t build = 0; build < campaign.builds.size(); ++build) {
     if (options.missing.contains(build)) continue;
     fit_campaign(campaign, build, options.binaries[build], importer);
-    const fs::path trial = options.store / "campaigns" / campaign.name / "simulation-trial";
-    if (const std::string why = slurm.shards > 0 ? "" : try_simulation(campaign, build, trial);
-        !why.empty() && !interrupted())
-      say(fmt::format("using only real time and no sweeps (build: {}), because a short simulated run did not pass: {}",
-                      campaign.builds[build].name, why));
+    if (slurm.shards > 0) continue;
+    const fs::path run = options.store / "campaigns" / campaign.name / fmt::format("simulation-trial-{}", build + 1);
+    const SimulationTrial trial = try_simulation(campaign, build, run);
+    if (trial.problem.empty() || interrupted()) continue;
+    say(fmt::format("{}a short simulated run did not pass (build: {}): {}{}",
+                    trial.can_simulate ? "" : "using only real time and no sweeps, because ",
+                    campaign.builds[build].name, trial.problem, fs::exists(run) ? "; see " + as_typed(run) : ""));
   }
   CampaignIndex index(flags.store);
   const CampaignRow row = row_for(campaign, flags, index);

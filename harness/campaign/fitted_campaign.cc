@@ -22,6 +22,7 @@
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/pace.h"
 #include "harness/text/quantities.h"
+#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -66,20 +67,23 @@ std::set<std::filesystem::path> unsupported_scenarios(const Target& target,
 }
 
 // It elects, replicates and restarts. A target that needs longer for that would get too few simulated runs.
-std::string why_not_simulated(const TestSource& source, const std::filesystem::path& directory) {
+SimulationTrial simulate_briefly(const TestSource& source, const std::filesystem::path& directory) {
   constexpr std::chrono::seconds max_time{45};
+  std::filesystem::remove_all(directory);
   const RunSpec sample = source.run(0);
-  if (!sample.rejection.empty()) return sample.rejection;
+  if (!sample.rejection.empty()) return {false, sample.rejection};
   const SweepSubject subject{sample.test, generate::short_scripts(0, sample.test.target.target)};
   const RunSpec run{.test = subject.test_of({0, {generate::survey_of(nemesis::EventKind::thread)}}),
-                    .directory = directory / "run"};
-  std::string why = "it took more than " + duration_text(max_time);
+                    .directory = directory};
+  SimulationTrial trial{false, "it took more than " + duration_text(max_time)};
   const auto finished = [&](const RunSpec&, const RunOutcome& outcome) {
-    why = outcome.status == RunStatus::passed ? "" : outcome.reason;
+    const bool is_inconsistent =
+        outcome.results && anomaly_of_symptom(symptom_of(*outcome.results)) == inconsistency_anomaly;
+    trial = outcome.status == RunStatus::passed ? SimulationTrial() : SimulationTrial{is_inconsistent, outcome.reason};
   };
   run_in_order({run}, finished, BatchOptions().within(max_time));
-  std::filesystem::remove_all(directory);
-  return why;
+  if (trial.problem.empty()) std::filesystem::remove_all(directory);
+  return trial;
 }
 
 }  // namespace
@@ -117,15 +121,15 @@ void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::
   }
 }
 
-std::string try_simulation(Campaign& campaign, std::size_t build, const std::filesystem::path& directory) {
-  std::optional<std::string> why;
+SimulationTrial try_simulation(Campaign& campaign, std::size_t build, const std::filesystem::path& directory) {
+  std::optional<SimulationTrial> trial;
   for (CampaignPlan& plan : campaign.plans) {
     if (plan.file != sweep_scenario && !(campaign.mixes_modes && plan.is_scenario)) continue;
     PlanFit& fit = plan.fits.at(build);
-    if (!why) why = campaign.deterministic ? "" : why_not_simulated(fit.source, directory);
-    fit.can_simulate = why->empty();
+    if (!trial) trial = campaign.deterministic ? SimulationTrial() : simulate_briefly(fit.source, directory);
+    fit.can_simulate = trial->can_simulate;
   }
-  return why.value_or("");
+  return trial.value_or(SimulationTrial());
 }
 
 void leave_out_unsupported(Campaign& campaign, const std::function<void(const std::string&)>& print) {

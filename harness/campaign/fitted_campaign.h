@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <string>
 
 #include "harness/batch/import/test_importer.h"
 #include "harness/campaign/campaign.h"
@@ -14,9 +15,14 @@ namespace ordeal::harness {
 // own. Throws ConfigError if a plan cannot run on the build. The importer must outlive the runs.
 void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::path& binary, TestImporter& importer);
 
-// After fit_campaign(), sets `can_simulate` from a short run in `directory`, which it removes. Returns why that run did
-// not pass; empty: it did, or was not needed.
-std::string try_simulation(Campaign& campaign, std::size_t build, const std::filesystem::path& directory);
+struct SimulationTrial {
+  bool can_simulate = true;  // also if the run showed inconsistent data, which is what the campaign searches for
+  std::string problem{};     // empty: the run passed, or was not needed
+};
+
+// After fit_campaign(), sets the plans' `can_simulate` from a short run. That run replaces `directory`, and is kept
+// unless it passes.
+SimulationTrial try_simulation(Campaign& campaign, std::size_t build, const std::filesystem::path& directory);
 
 TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const BuildRecipe& build);
 

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <set>
@@ -16,6 +15,7 @@
 #include "harness/campaign/mutants/scores_table.h"
 #include "harness/campaign/mutants/scoring.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/directory/scratch_directory.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/outlive_readers.h"
@@ -87,7 +87,7 @@ ScoredPlan scored_plan(const std::string& name, const Mutant& mutant, const Scor
   campaign.builds = {{.target = target}};
   leave_out_unsupported(campaign, [](const std::string&) {});
   fit_campaign(campaign, 0, binary, importer);
-  try_simulation(campaign, 0, fs::path(scoring.store) / fmt::format("simulation-trial-{}", ::getpid()));
+  try_simulation(campaign, 0, ScratchDirectory(fs::path(scoring.store) / "simulation-trial-").path());
   return {.campaign = campaign};
 }
 

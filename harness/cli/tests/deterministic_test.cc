@@ -180,6 +180,19 @@ steps:
   EXPECT_EQ(ordeal(with(scenario, {"run/regression.yaml"})).exit_code, 0);
 }
 
+TEST_F(DeterministicMode, IsGivenUpByACampaignIfTheServerCannotRunButNotIfItLosesData) {
+  write_all(folder_ / "one.yaml", "extends: ./mine.yaml\nnodes: 1\n");
+  write_all(folder_ / "night.yaml", "name: night\nplans: [{scenario: sweep, times: 1}]\n");
+  for (const auto& [before, can_run] : {std::pair{"rm -f data/*", true}, {"ipcmk --queue", false}}) {
+    write_target(before);
+    const Finished night = ordeal({"campaign", "./night.yaml", "--target=./one.yaml"});
+    EXPECT_EQ(night.exit_code == 1, can_run) << night.out << night.err;
+    EXPECT_NE(night.err.find("only real time") != std::string::npos, can_run) << night.err;
+    EXPECT_TRUE(contains(night.err, "store/campaigns/night/simulation-trial-1"));
+    EXPECT_TRUE(fs::exists(folder_ / "store/campaigns/night/simulation-trial-1/nodes"));
+  }
+}
+
 TEST_F(DeterministicMode, SweepsFindAnEarlyAcknowledgementAndPassItsCorrectTwin) {
   write_all(folder_ / "steps.yaml",
             "{name: steps, description: x, steps: [await: {leader: L}, invoke: {at: L, write: 1}]}");
