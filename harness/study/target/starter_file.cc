@@ -149,6 +149,9 @@ Placeholders starter_placeholders(const StarterOptions& options) {
   Placeholders all{
       {"name", options.name},      {"nodes", options.nodes}, {"client", options.client},
       {"section", options.client}, {"port", port},           {"kill", options.client == "maelstrom" ? "" : "kill"}};
+  // Without a limit, most tests would start three nodes.
+  all["size-limit"] = options.nodes == "1" || options.nodes == "2" ? "nodes: " + options.nodes : "# nodes: 3";
+  all["partition"] = options.nodes == "1" ? "" : "partition";
   all.merge(command_placeholders(options, port));
   all.merge(request_placeholders(options, *defaults));
   return all;

@@ -32,6 +32,11 @@ TEST(StarterFiles, OmitLinesWithoutAValue) {
             "b: '${here}/bin/kvd'\n");
 }
 
+TEST(StarterFiles, LimitTheClusterSizeOnlyIfItIsBelowThatOfMostTests) {
+  for (const auto& [nodes, line] : {std::pair{"1", "nodes: 1\n"}, {"2", "nodes: 2\n"}, {"5", "# nodes: 3\n"}})
+    EXPECT_EQ(fill_starter_file("@size-limit@", {.nodes = nodes}), line);
+}
+
 TEST(StarterFiles, DescribeARequestInTheTermsOfItsProtocol) {
   const std::pair<StarterOptions, std::string> cases[] = {
       {{.client = "http", .read = "/get?k=${key}", .value = "text"},
