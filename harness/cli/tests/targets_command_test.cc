@@ -59,11 +59,20 @@ TEST_F(TargetsCheck, FindsThatAllWorksThatTheFileOfRaftdSays) {
       ended.output,
       {"ok     start        3 nodes ready after", "is the leader", "ok     status", "n3 (3)",
        "ok     register     cas [1, 3]: fail: mismatch", "ok     set          read", "ok     counter      read: ok 1",
-       "ok     delete", "ok     large value  wrote and read 1MiB", "ok     clock",
+       "ok     replication", "ok     delete", "ok     large value  wrote and read 1MiB", "ok     clock",
        "ok     stop         all nodes exited within", " clock, ", "The target passed all tests."}))
       << ended.output;
   const std::string why_not = simulator::why_unavailable();
   EXPECT_TRUE(has_parts(ended.output, {why_not.empty() ? "Deterministic mode works" : why_not})) << ended.output;
+}
+
+TEST_F(TargetsCheck, NoticesThatTheNodesAreSeparateClusters) {
+  const std::string separate = raftd_but(R"(command: ["${binary}", "--id=${id}", "--cluster=${id}=${ip}:7100",
+          "--client-address=${ip}:8100", "--data=${data}"]
+)");
+  const EndedProgram ended = ordeal({"targets", "check", "--without-faults", separate});
+  EXPECT_EQ(ended.exit_code, 255);
+  EXPECT_TRUE(has_parts(ended.output, {"FAIL   replication", "`nodes: 1`"})) << ended.output;
 }
 
 TEST_F(TargetsCheck, WaitsForTheFirstElectionOfATargetWithoutALeaderProbe) {

@@ -12,6 +12,7 @@
 #include "harness/spec/schema/units.h"
 #include "harness/spec/target/abilities.h"
 #include "harness/spec/target/client_abilities.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {
@@ -166,6 +167,32 @@ void check_every_node(const Target& target, const std::vector<nemesis::Node>& no
   }
 }
 
+// A stale read is for a run to report, so each node has as long as after a fault.
+TargetTestResult check_replication(const std::vector<nemesis::Node>& nodes, const ClusterClient& client) {
+  constexpr const char* label = "replication";
+  const nemesis::Node writer = client.preferred_node();
+  if (!perform_once(client.options_at(writer), {"write", "replicated", 1}, check_request_timeout).ok())
+    return {TestStatus::skipped, label, "a write failed at " + writer};
+  const auto deadline = std::chrono::steady_clock::now() + client.service_timeout();
+  for (auto node = nodes.begin(); node != nodes.end();) {
+    const TracedOutcome read =
+        perform_once(client.options_at(*node), {"read", "replicated", checker::Nil{}}, check_request_timeout);
+    if (!read.ok()) return {TestStatus::skipped, label, "a read failed at " + *node};
+    if (!read.value.is_nil()) {
+      ++node;
+    } else if (std::chrono::steady_clock::now() < deadline) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    } else {
+      return {TestStatus::failed, label,
+              fmt::format("a key that was written at {} is still missing at {} after {}", writer, *node,
+                          duration_text(client.service_timeout())),
+              read.requests,
+              "give the nodes each other's addresses in `command`, or set `nodes: 1` if the server does not replicate"};
+    }
+  }
+  return {TestStatus::passed, label, fmt::format("clients of every node find a key that was written at {}", writer)};
+}
+
 }  // namespace
 
 void check_operations(const Target& target, const std::vector<nemesis::Node>& nodes, const ClusterClient& client,
@@ -174,6 +201,7 @@ void check_operations(const Target& target, const std::vector<nemesis::Node>& no
   if (!client.reads_and_writes()) return;
   report(check_missing_key(client));
   check_every_node(target, nodes, client, report);
+  if (nodes.size() > 1) report(check_replication(nodes, client));
   report(check_delete(client));
   report(check_large_value(target, client));
 }
