@@ -225,6 +225,35 @@ TEST_F(DeterministicMode, LetsACampaignContinueTheSweepOfTheNightBefore) {
                         {"0; listing each thread", "1; listing each thread"}));
 }
 
+TEST_F(DeterministicMode, ExpectsServiceOfANodeOnlyIfItsUnansweredRemovalDidNotCommitLater) {
+  const std::string begin = R"(name: late
+description: x
+steps:
+  - await: {leader: L, followers: [F, G]}
+  - invoke: {at: L, write: 1}
+  - await: {caught-up: [F, G], with: L}
+)";
+  const std::pair<const char*, const char*> cases[] = {{R"(
+  - member: {remove: G, at: L}
+  - kill: F
+  - member: {remove: L, at: L, expect: no-response, within: 1s}
+  - start: F
+)",
+                                                        "through 1 node"},
+                                                       {R"(
+  - cut: {as: alone, between: L, and: [F, G]}
+  - member: {remove: F, at: L, expect: no-response, within: 50ms}
+  - await: {leader: M, not: L}
+)",
+                                                        "through each of 3 nodes"}};
+  for (const auto& [steps, recovery] : cases) {
+    write_all(folder_ / "late.yaml", begin + steps);
+    const Finished run = ordeal({"scenario", "./late.yaml", "--deterministic", "--json"});
+    EXPECT_EQ(run.exit_code, 0) << steps << run.err;
+    EXPECT_TRUE(contains(run.out, recovery));
+  }
+}
+
 TEST_F(DeterministicMode, DoesNotBlameARemovedLeaderThatExitsBeforeItsFollowerLearnsOfTheCommit) {
   if (!find_binary("etcd", {})) GTEST_SKIP() << "etcd is not installed: apt-get install etcd-server";
   write_all(folder_ / "steps.yaml", R"(name: two

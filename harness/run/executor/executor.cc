@@ -122,7 +122,11 @@ void Executor::finish() {
   for (const auto& result : bulk_results_) result.get();
   // A learner need not serve, and the step that promotes or removes it may have been left out.
   if (script_.is_search() || !on_course_) doubtful_.merge(learners_);
-  if (!on_course_) doubtful_.merge(attempted_);
+  // A change that did not commit during its step may have committed since.
+  if (on_course_ && !attempted_.empty()) {
+    for (const nemesis::Node& voter : committed_voters()) attempted_.erase(voter);
+  }
+  doubtful_.merge(attempted_);
   // A server that may or may not be a member is removed for certain, or the recovery would wait for it.
   for (const nemesis::Node& node : nemesis::Nodes(doubtful_)) {
     const script::ChangeMember removal{

@@ -129,6 +129,7 @@ class Executor {
   nemesis::Nodes voters() const;
   nemesis::Nodes failed_nodes() const;
   nemesis::Nodes healthy_voters() const;
+  nemesis::Nodes committed_voters() const;
   Observation try_write(std::int64_t value = 1) const;
 
   // convergence.cc

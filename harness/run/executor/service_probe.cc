@@ -147,6 +147,21 @@ nemesis::Nodes Executor::healthy_voters() const {
   return healthy;
 }
 
+// The voters that the leader lists after a new write, which commits or overwrites every change that was pending. None
+// if the cluster does not get that far.
+nemesis::Nodes Executor::committed_voters() const {
+  nemesis::Nodes voters;
+  poll(service_bound_, [&] {
+    const auto leader = try_write().holds == false ? std::nullopt : find_leader();
+    const auto members = leader ? environment_.control.members(*leader, std::chrono::seconds(2)) : std::nullopt;
+    for (const nemesis::Member& member : members.value_or(nemesis::Members())) {
+      if (member.voter) voters.insert(member.node);
+    }
+    return Observation{.holds = members.has_value()};
+  });
+  return voters;
+}
+
 // Holds if a write succeeds at any node. The leader is tried alone first, since every entry brings the next snapshot
 // closer, which may free a stuck follower.
 Observation Executor::try_write(std::int64_t value) const {
