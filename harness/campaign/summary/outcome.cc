@@ -12,7 +12,7 @@ namespace ordeal::harness {
 namespace {
 
 // Returns one problem per cause, the most frequent first. Messages that differ only in numbers have the same cause.
-std::vector<Problem> harness_problems(const std::vector<RunRow>& runs) {
+std::vector<Problem> problems_by_cause(const std::vector<RunRow>& runs, ProblemKind kind) {
   std::map<std::string, std::vector<const RunRow*>> by_cause;
   for (const RunRow& run : runs) {
     std::string cause = run.why;
@@ -26,7 +26,7 @@ std::vector<Problem> harness_problems(const std::vector<RunRow>& runs) {
   for (const std::vector<const RunRow*>& group : groups) {
     const RunRow& first = *group.front();
     const std::string others = group.size() > 1 ? " and " + counted(group.size() - 1, "other") : "";
-    problems.push_back({.kind = ProblemKind::harness_failure,
+    problems.push_back({.kind = kind,
                         .subject = fmt::format("run {}", first.number),
                         .text = fmt::format("run {}{}: {}", first.number, others, first.why)});
   }
@@ -53,7 +53,8 @@ CampaignOutcome outcome_of(const CampaignSummary& night) {
     problems.push_back(
         {.kind = ProblemKind::stopped_early, .text = "the campaign was interrupted or is still running"});
   }
-  for (Problem& problem : harness_problems(night.harness_failures)) problems.push_back(std::move(problem));
+  for (Problem& problem : problems_by_cause(night.harness_failures, ProblemKind::harness_failure))
+    problems.push_back(std::move(problem));
   if (night.passed + night.failed > 0) {
     for (const std::string& build : night.inconclusive_builds) {
       problems.push_back({.kind = ProblemKind::inconclusive,
@@ -62,6 +63,8 @@ CampaignOutcome outcome_of(const CampaignSummary& night) {
     }
   } else if (problems.empty() || night.silent > 0) {
     problems.push_back({.kind = ProblemKind::inconclusive, .text = "no run was conclusive"});
+    if (const auto causes = problems_by_cause(night.silent_runs, ProblemKind::inconclusive); !causes.empty())
+      problems.back().text += "; " + causes.front().text;
   }
   std::ranges::stable_sort(problems, {}, &Problem::kind);
   const ExitCode code = exit_code_for(problems, night.new_failures());

@@ -45,6 +45,12 @@ TEST(CampaignOutcome, IsTheSameInEveryReport) {
       {[](CampaignSummary& night) { add_failure(night, false); }, 1, "1 new failure; 1 of 4 runs failed, 3 passed"},
       {[](CampaignSummary& night) { night.passed = 0; }, 2,
        "INCOMPLETE (no run was conclusive); no new failure; 0 runs passed"},
+      {[](CampaignSummary& night) {
+         night.passed = 0;
+         night.silent_runs = {
+             {.number = 1, .why = "busy"}, {.number = 2, .why = "no leader"}, {.number = 3, .why = "no leader"}};
+       },
+       2, "INCOMPLETE (no run was conclusive; run 2 and 1 other: no leader)"},
       {[](CampaignSummary& night) { night.campaign.ended.clear(); }, 2, "INCOMPLETE (the campaign was interrupted"},
       {[](CampaignSummary& night) { night.inconclusive_builds = {"mine"}; }, 2,
        "INCOMPLETE (no run of build mine was conclusive)"},
