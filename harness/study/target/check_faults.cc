@@ -106,8 +106,12 @@ class FaultTester {
       return observations_;
     }
     const int nodes = static_cast<int>(cluster_.nodes().size());
-    for (const FaultTest& test :
-         fault_tests(check_.target, nodes, has_leader_ ? NodeChoice::leader : NodeChoice::one)) {
+    const std::vector<FaultTest> at_leader = fault_tests(check_.target, nodes, NodeChoice::leader),
+                                 at_any_node = fault_tests(check_.target, nodes, NodeChoice::one);
+    for (std::size_t index = 0; index < at_leader.size(); ++index) {
+      // A leader that can no longer be inferred is no fault of the target.
+      if (!check_.target.leader) has_leader_ = await_leader();
+      const FaultTest& test = (has_leader_ ? at_leader : at_any_node)[index];
       const std::string why = why_skipped(test.kind);
       report(why.empty() ? run_test(test) : TargetTestResult{TestStatus::skipped, test.name, "skipped: " + why});
       if (is_broken_) break;
@@ -156,9 +160,14 @@ class FaultTester {
     std::optional<RecoveryFailure> failure{};
   };
 
-  Injection inject_and_heal(const FaultTest& test) {
+  bool await_leader() const {
     const auto deadline = steady_clock::now() + check_.target.elects_within + 10s;
     while (has_leader_ && !cluster_.leader() && steady_clock::now() < deadline) std::this_thread::sleep_for(20ms);
+    return has_leader_ && cluster_.leader();
+  }
+
+  Injection inject_and_heal(const FaultTest& test) {
+    await_leader();
     const FaultState injected = driver_.inject({.fault = test.fault});
     if (injected.phase == FaultState::Phase::skipped) return {injected.evidence};
     if (test.write_meanwhile) client_.await_service();
@@ -227,7 +236,7 @@ class FaultTester {
   const FaultCheck& check_;
   NodeProcesses& cluster_;
   ClusterClient& client_;
-  const bool has_leader_ = cluster_.leader().has_value();
+  bool has_leader_ = cluster_.leader().has_value();
   const workloads::Operation read_{"read", "kept", checker::Nil{}};
   std::mutex mutex_;
   std::vector<TracedRequest> changes_;  // the distinct requests of the current test; guarded by mutex_
