@@ -22,6 +22,7 @@
 #include "harness/study/bundle/open_bundle.h"
 #include "harness/study/bundle/read_issue.h"
 #include "harness/study/bundle/target_files.h"
+#include "harness/study/shrink/shrink_rules.h"
 #include "harness/text/escape.h"
 #include "harness/text/quantities.h"
 
@@ -198,7 +199,7 @@ std::vector<std::string> hints_for(const Issue& issue, const RunDirectory& folde
   if (is_simulated(folder))
     hints.emplace_back(
         "With the same builds of ordeal and the server, `ordeal replay BUNDLE --recorded` repeats the run exactly.");
-  if (issue.shrunk.empty())
+  if (issue.shrunk.empty() && issue.results.plan != regression_name)
     hints.emplace_back("To minimize the steps, run `ordeal shrink RUN --regression` and write the bundle again.");
   if (issue.results.build.version.empty())
     hints.emplace_back("The target defines no `version`, so specify it with --tested-version.");
