@@ -172,9 +172,8 @@ steps:
   const Words scenario{"scenario", "--target=./mine.yaml", "--deterministic"};
   ASSERT_EQ(ordeal(with(scenario, {"./idle.yaml", "--run-dir=run"})).exit_code, 1);
   EXPECT_TRUE(contains(ordeal({"shrink", "run", "--regression", "--budget=1ms"}).err, "a larger --budget"));
-  const Finished unfixed = ordeal(with(scenario, {"run/regression.yaml"}));
-  EXPECT_EQ(unfixed.exit_code, 1);
-  EXPECT_FALSE(contains(unfixed.out, " shrink "));
+  EXPECT_EQ(ordeal(with(scenario, {"run/regression.yaml", "--run-dir=unfixed"})).exit_code, 1);
+  EXPECT_TRUE(contains(ordeal({"report", "unfixed"}).out, " report unfixed --bundle"));
   write_target("");
   EXPECT_EQ(ordeal(with(scenario, {"./idle.yaml"})).exit_code, 2);
   EXPECT_EQ(ordeal(with(scenario, {"run/regression.yaml"})).exit_code, 0);
