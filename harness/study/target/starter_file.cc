@@ -150,7 +150,7 @@ Placeholders starter_placeholders(const StarterOptions& options) {
       {"name", options.name},      {"nodes", options.nodes}, {"client", options.client},
       {"section", options.client}, {"port", port},           {"kill", options.client == "maelstrom" ? "" : "kill"}};
   // Without a limit, most tests would start three nodes.
-  all["size-limit"] = options.nodes == "1" || options.nodes == "2" ? "nodes: " + options.nodes : "# nodes: 3";
+  all["size-limit"] = options.nodes == "1" || options.nodes == "2" ? options.nodes : "";
   all["partition"] = options.nodes == "1" ? "" : "partition";
   all.merge(command_placeholders(options, port));
   all.merge(request_placeholders(options, *defaults));

@@ -33,8 +33,8 @@ TEST(StarterFiles, OmitLinesWithoutAValue) {
 }
 
 TEST(StarterFiles, LimitTheClusterSizeOnlyIfItIsBelowThatOfMostTests) {
-  for (const auto& [nodes, line] : {std::pair{"1", "nodes: 1\n"}, {"2", "nodes: 2\n"}, {"5", "# nodes: 3\n"}})
-    EXPECT_EQ(fill_starter_file("@size-limit@", {.nodes = nodes}), line);
+  for (const auto& [nodes, line] : {std::pair{"1", "nodes: 1\n"}, {"2", "nodes: 2\n"}, {"5", ""}})
+    EXPECT_EQ(fill_starter_file("nodes: @size-limit@", {.nodes = nodes}), line);
 }
 
 TEST(StarterFiles, DescribeARequestInTheTermsOfItsProtocol) {
