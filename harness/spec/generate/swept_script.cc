@@ -255,7 +255,7 @@ class DisturbedScript : Builder {
   const Plan& settings_ = swept_.script.settings;
   const Names& voters_ = swept_.voters;
   const nemesis::VotingGroup group_{voters_};
-  const Duration timeout_ = election_timeout(target_, settings_.knobs);
+  const Duration timeout_ = script::election_timeout(swept_.script, target_);
   const Duration bound_ = 2 * target_.elects_within + 5 * timeout_;
 };
 

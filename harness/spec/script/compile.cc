@@ -31,27 +31,34 @@ bool uses_counters(const Script& script) {
 }
 
 // For `strict: no`: accepts any response, and shortens the waits for states.
-void relax(std::vector<Step>& steps, const Pace& pace) {
+void relax(Script& script, const Target& target) {
   using enum checker::EventType;
+  std::vector<Step>& steps = script.steps;
+  const Pace pace = pace_of(target, script.settings.knobs);
+  // An election may begin as late as two timeouts after the last heartbeat. A script with a timeout of its own may
+  // follow an election state by state, so each of its waits needs that long.
+  const Duration election = 3 * election_timeout(script, target);
+  const Duration for_leader = std::max(pace.stretch(3s), election);
+  const Duration for_state = std::max(pace.stretch(1s), script.election_timeout ? election : 0s);
   std::erase_if(steps, [](const Step& step) {
     const auto* let = std::get_if<Let>(&step.action);
     return std::holds_alternative<Assert>(step.action) || awaited<ClientsContinue>(step) ||
            (let != nullptr && let->only_reports);
   });
   const auto limit = [&](std::optional<Duration>& within, Duration usual) {
-    const Duration most = pace.request_timeout(pace.stretch(usual));
+    const Duration most = pace.request_timeout(usual);
     within = std::min(within.value_or(most), most);
   };
   for (Step& step : steps) {
     const bool has_own_timing =
         awaited<Elapsed>(step) || awaited<nemesis::Trigger>(step) || awaited<FaultInjected>(step);
     auto* await = std::get_if<Await>(&step.action);
-    if (await != nullptr && !has_own_timing) limit(await->within, awaited<Leader>(step) ? 3s : 1s);
+    if (await != nullptr && !has_own_timing) limit(await->within, awaited<Leader>(step) ? for_leader : for_state);
     if (Expectation* expectation = expectation_in(step)) *expectation = {.types = {ok, fail, info}};
     if (auto* transfer = std::get_if<TransferLeadership>(&step.action)) transfer->expect = Expect::any;
     if (auto* change = std::get_if<ChangeMember>(&step.action)) {
       change->expect = Expect::any;
-      limit(change->within, 2s);
+      limit(change->within, pace.stretch(2s));
     }
   }
 }
@@ -148,9 +155,9 @@ void adapt(Script& script, const Target& target) {
   for (Step& step : script.steps) {
     const auto* sleep = awaited<Elapsed>(step);
     if (sleep == nullptr) continue;
-    step.action = Await{Elapsed{sleep->duration + sleep->election_timeouts * election_timeout(target, settings.knobs)}};
+    step.action = Await{Elapsed{sleep->duration + sleep->election_timeouts * election_timeout(script, target)}};
   }
-  if (!script.strict) relax(script.steps, pace_of(target, settings.knobs));
+  if (!script.strict) relax(script, target);
   if (!target.roles.empty()) allow_other_routes(script.steps);
   split_assertions(script.steps, target);
   adapt_reads(script.steps, target);
@@ -255,6 +262,10 @@ Compiled compile(const Scenario& scenario, const Target& target) {
   }
   if (compiled.unsupported.empty() || !scenario.fallback) return compiled;
   return compile_script(*scenario.fallback, scenario, target);
+}
+
+Duration election_timeout(const Script& script, const Target& target) {
+  return script.election_timeout.value_or(harness::election_timeout(target, script.settings.knobs));
 }
 
 std::string why_skipped(const Step& step, const Target& target) {

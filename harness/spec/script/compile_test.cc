@@ -48,6 +48,9 @@ TEST(Compile, AdaptsStepsAndKnobsToTheTarget) {
       {"  - invoke: {at: L, read: [lease, linearizable]}", "read: [lease,", "read: linearizable"},
       {"  - sleep: {election-timeouts: 2}", "sleep: 600ms", "sleep: 2s"},
       {"  - sleep: {election-timeouts: 2}\nknobs: {timing: fast}", "sleep: 120ms", "sleep: 400ms"},
+      {"  - sleep: {election-timeouts: 2}\nextra-args: {raftd: [--election-timeout=3s]}\nelection-timeout: 3s\n"
+       "fallback: {steps: [{sleep: {election-timeouts: 2}}]}",
+       "sleep: 6s", "sleep: 2s"},
       {"knobs: {elections: [without-either, without-pre-vote, usual]}", "without-either", "without-pre-vote"},
       {"knobs: {elections: [without-either, default]}", "without-either", "nodes: 3\nsteps:"},
       {"  - assume: [L.term > 1, L != F]", "[L.term > 1, L != F]", "assume: L != F\n  - assume: L.term > 1"},
@@ -71,6 +74,22 @@ TEST(Compile, RelaxesAScriptThatIsNotStrict) {
       "  - assert: L.term > 1\n  - invoke: {at: L, read: lease, sees: 1}\n  - sleep: 5s\nstrict: no";
   EXPECT_THAT(to_yaml(compiled_for("raftd", steps).script),
               HasSubstr("within: 3s}\n  - invoke: {at: L, read: lease, expect: [ok, fail, info]}\n  - sleep: 5s\n"));
+}
+
+TEST(Compile, LeavesTimeForAnElectionInAScriptThatIsNotStrict) {
+  const struct {
+    std::string settings;
+    int target_timeout, for_leader, for_state;  // seconds
+  } table[] = {{"", 1, 3, 1}, {"", 4, 12, 1}, {"election-timeout: 3s", 1, 9, 9}, {"election-timeout: 50ms", 4, 3, 1}};
+  for (const auto& row : table) {
+    Target target = load_target("raftd", ORDEAL_CONFIGS);
+    target.election_timeouts = {{"", std::chrono::seconds(row.target_timeout)}};
+    const Script script = compile(scenario_with("  - await: L.term > 1\nstrict: no\n" + row.settings), target).script;
+    SCOPED_TRACE(to_yaml(script));
+    EXPECT_EQ(std::get<Await>(script.steps.front().action).within, std::chrono::seconds(row.for_leader));
+    EXPECT_EQ(std::get<Await>(script.steps.back().action).within, std::chrono::seconds(row.for_state));
+    EXPECT_EQ(parse_scenario(to_yaml(script), "stored.yaml", "raftd").script.election_timeout, script.election_timeout);
+  }
 }
 
 TEST(Compile, RecordsCallsBesideAnyLoadUnderThePrefixOfTheirModel) {

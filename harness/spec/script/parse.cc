@@ -243,6 +243,9 @@ void describe_script_settings(Keys& keys, Scenario& scenario) {
            {.former = "joining", .hidden = settings.spares == 0});
   keys.reject_key_if(settings.spares == 0,
                      "applies only to nodes that are added, but the scenario has no spares; set spares: 1");
+  keys.add("election-timeout", script.election_timeout, a_duration(),
+           "The election timeout that `extra-args` set. Sweeps, shrinking and `sleep` time their waits by it",
+           {.by_default = "the target's"});
   if (keys.add_section("load", bound_to(describe_background_load, settings),
                        "[Background load](#background-load); replaces `workload`",
                        {.block = true, .hidden = !script.has_load}))

@@ -47,6 +47,9 @@ struct Compiled {
 // than the target's consistency model, and the checks and time bounds in `settings`. Idempotent.
 Compiled compile(const Scenario& scenario, const Target& target);
 
+// The one that the script declares, otherwise the target's with the script's knobs.
+Duration election_timeout(const Script& script, const Target& target);
+
 // Why the executor skips this step: it only checks or reports what the target does not define. Empty: the step runs.
 std::string why_skipped(const Step& step, const Target& target);
 

@@ -277,6 +277,7 @@ struct Script {
   bool has_load = false;  // clients run the workload in the background, from before the first step
   Names arguments{};      // appended to the target's command
   Names join_arguments{};
+  std::optional<Duration> election_timeout{};  // if `arguments` change the target's
 
   bool exploratory = false;  // a missed state does not end the script
   bool strict = true;        // false: no step can fail, and only the checks decide

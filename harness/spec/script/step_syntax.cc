@@ -241,8 +241,7 @@ struct StepKeys {
     if (sleep == nullptr) return describe_await(keys, await);
     keys.add(bare_value, sleep->duration, a_duration(), "", {.hidden = sleep->election_timeouts > 0});
     keys.add("election-timeouts", sleep->election_timeouts, an_integer(1, 1000),
-             "Number of election timeouts; if the target file defines no `election-timeout`, 1 s is assumed",
-             {.required = true});
+             "Number of election timeouts; without an `election-timeout`, 1 s is assumed", {.required = true});
   }
 
   void operator()(Invoke& invoke) const {

@@ -9,7 +9,7 @@
 #include "harness/record/directory/recorded_run.h"
 #include "harness/report/write_reports.h"
 #include "harness/spec/schema/config_error.h"
-#include "harness/spec/target/pace.h"
+#include "harness/spec/script/scenario.h"
 #include "harness/study/explain/ablation.h"
 #include "harness/study/explain/causality_run.h"
 #include "harness/study/shrink/candidate.h"
@@ -24,7 +24,7 @@ using script::Script;
 // Without one of its faults, a script misses states that later steps wait for. Those waits must neither take long nor
 // blame the target. In an outage, the steps that require service still may.
 Script tolerating_changes(Script script, bool is_outage, const Target& target) {
-  const auto limit = 4 * election_timeout(target, script.settings.knobs) + std::chrono::milliseconds(500);
+  const auto limit = 4 * script::election_timeout(script, target) + std::chrono::milliseconds(500);
   const bool moves_data = has_bulk(script);
   script.exploratory = true;
   script.strict = script.strict && is_outage;
