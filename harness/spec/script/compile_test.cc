@@ -83,6 +83,7 @@ TEST(Compile, LeavesTimeForAnElectionInAScriptThatIsNotStrict) {
   } table[] = {{"", 1, 3, 1}, {"", 4, 12, 1}, {"election-timeout: 3s", 1, 9, 9}, {"election-timeout: 50ms", 4, 3, 1}};
   for (const auto& row : table) {
     Target target = load_target("raftd", ORDEAL_CONFIGS);
+    target.calibration.reset();  // it would stretch every wait
     target.election_timeouts = {{"", std::chrono::seconds(row.target_timeout)}};
     const Script script = compile(scenario_with("  - await: L.term > 1\nstrict: no\n" + row.settings), target).script;
     SCOPED_TRACE(to_yaml(script));
