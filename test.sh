@@ -48,7 +48,7 @@ lint_rheakv() {
 
 # The release preset lints everything that differs from this commit. Advance it only to a commit at which
 # `./test.sh tidy` and the examples' linters pass.
-tidy_baseline=de26b69e
+tidy_baseline=f0700c83
 
 # Fails if the history lacks the baseline, as in a shallow clone, or if the checks have changed.
 changed_since_baseline() {
