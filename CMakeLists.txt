@@ -54,12 +54,12 @@ find_package(OpenSSL 3 REQUIRED)
 include(cmake/folders.cmake)
 
 if(ORDEAL_TESTS)
-  find_package(GTest)
-  if(GTest_FOUND)
+  find_package(GTest QUIET)
+  if(TARGET GTest::gmock)  # Debian packages GoogleMock separately
     include(GoogleTest)
     enable_testing()
   else()
-    message(STATUS "GoogleTest is not installed, so no tests are built; ./test.sh installs it")
+    message(STATUS "GoogleTest or GoogleMock is not installed, so no tests are built; ./test.sh installs them")
     set(ORDEAL_TESTS OFF)  # for this configuration only: the option stays on
   endif()
 endif()
