@@ -2,7 +2,7 @@
 #
 # Configure through a preset (CMakePresets.json): release, debug, asan, tsan, clang. Assertions stay on in all of them.
 # Each folder is one library and one test program; the libraries a folder links are the arrows that it is allowed, so
-# that a wrong arrow does not link, and the house rules (cmake/house_rules.cc, at every build) refuse a wrong include.
+# that a wrong arrow does not link, and the house rules (tools/house_rules.cc, at every build) refuse a wrong include.
 
 cmake_minimum_required(VERSION 3.25)
 project(ordeal VERSION 0.2.0 LANGUAGES CXX)
@@ -84,6 +84,7 @@ if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
 endif()
 
 add_subdirectory(cmake)
+add_subdirectory(tools)
 add_subdirectory(checker)
 add_subdirectory(workloads)
 add_subdirectory(nemesis/plan)
@@ -92,6 +93,7 @@ add_subdirectory(nemesis/inject)
 add_subdirectory(simulator)
 add_subdirectory(target-raftd)
 add_subdirectory(harness)  # last, since its last groups take equally long, so that no processor waits for the other
+add_subdirectory(tests)
 form_groups()
 
 include(cmake/install.cmake)

@@ -8,7 +8,7 @@
 FROM debian:12 AS build
 COPY . /src
 WORKDIR /src
-RUN mkdir -p build && bash -ec 'source cmake/prepare.sh; \
+RUN mkdir -p build && bash -ec 'source tools/prepare.sh; \
       install_missing "${build_packages[@]}" "${install_packages[@]}" dpkg-dev file git; \
       build release ordeal raftd; \
       cpack --config build/release/CPackConfig.cmake -B /package'

@@ -24,7 +24,7 @@ if [ "$job" = remove ]; then
 fi
 cd "$(dirname "$0")"
 mkdir -p build
-source cmake/prepare.sh
+source tools/prepare.sh
 install_missing "${build_packages[@]}" "${install_packages[@]}"
 build release ordeal raftd
 if [ -f "$files" ]; then remove; fi  # an earlier version may have had other files

@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")"
 mkdir -p build
-source cmake/prepare.sh
+source tools/prepare.sh
 install_missing "${build_packages[@]}"
 build release ordeal raftd
 exec build/release/bin/ordeal run configs/quickstart.yaml "$@"

@@ -15,7 +15,7 @@
 set -euo pipefail
 cd "$(dirname "$0")"
 mkdir -p build
-source cmake/prepare.sh
+source tools/prepare.sh
 preset=${1:-release}
 [ $# -gt 0 ] && shift
 case $preset in
@@ -28,7 +28,7 @@ skipped_steps=()
 test_results=$PWD/build/ctest-$preset
 rm -rf "$test_results"
 mkdir "$test_results"
-trap 'jobs -pr | xargs -r kill; cmake/skipped.py "$test_results" "${skipped_steps[@]}"' EXIT
+trap 'jobs -pr | xargs -r kill; tools/summarize_tests.py "$test_results" "${skipped_steps[@]}"' EXIT
 
 install_missing "${target_packages[@]}" || skipped_steps+=("installing the real systems that tests run: apt-get failed")
 install_from_conda || skipped_steps+=("installing ${conda_packages[*]}: micromamba is missing, or failed (build/conda.log)")
@@ -38,7 +38,7 @@ sources() { git ls-files -co --exclude-standard "$@"; }
 
 tidy() {  # <files
   install_missing "${tidy_packages[@]}" </dev/null && build release tidy-scope </dev/null &&
-    xargs -d '\n' cmake/tidy.py build/release
+    xargs -d '\n' tools/tidy.py build/release
 }
 
 lint_rheakv() {
@@ -80,7 +80,7 @@ if [ "$preset" = examples ]; then
   build release ordeal
   [ $# -gt 0 ] || set -- configs/libraries/*
   for example in "$@"; do
-    cmake/example_test.sh build/release/bin/ordeal "${example##*/}" lint run
+    tests/example_test.sh build/release/bin/ordeal "${example##*/}" lint run
   done
   lint_rheakv
   exit
@@ -89,7 +89,7 @@ fi
 failed=()
 try_example() {  # NAME STEP
   local status=0
-  cmake/example_test.sh build/release/bin/ordeal "$@" || status=$?
+  tests/example_test.sh build/release/bin/ordeal "$@" || status=$?
   case $status in
     0) ;;
     77) skipped_steps+=("the step $2 of the example $1: its toolchain or the sandbox is unavailable") ;;

@@ -34,8 +34,8 @@ function(form_groups)
     string(APPEND lines "${folder};${sources}\n")
   endforeach()
   file(WRITE ${PROJECT_BINARY_DIR}/grouped.txt "${lines}")
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/cmake/unity_groups.py)
-  execute_process(COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/cmake/unity_groups.py ${PROJECT_SOURCE_DIR}
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tools/unity_groups.py)
+  execute_process(COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tools/unity_groups.py ${PROJECT_SOURCE_DIR}
                           ${PROJECT_BINARY_DIR}/grouped.txt
                   OUTPUT_VARIABLE groups OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
   string(REPLACE "\n" ";" groups "${groups}")
@@ -84,7 +84,7 @@ endfunction()
 # ordeal_embed(TARGET file...): compiles text files into the target, where embedded_file() finds them by name.
 function(ordeal_embed target)
   set(source ${CMAKE_CURRENT_BINARY_DIR}/embedded_files.cc)
-  set(script ${PROJECT_SOURCE_DIR}/cmake/embed.py)
+  set(script ${PROJECT_SOURCE_DIR}/tools/embed.py)
   add_custom_command(OUTPUT ${source} COMMAND ${Python3_EXECUTABLE} ${script} ${source} ${ARGN} DEPENDS ${script} ${ARGN}
                      WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
   target_sources(${target} PRIVATE ${source})

@@ -57,16 +57,3 @@ set(CPACK_DEBIAN_PACKAGE_DEPENDS iptables)
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "python3, python3-h2, python3-protobuf, protobuf-compiler, libzydis4.0 | libzydis-dev")  # adapters, gRPC, --deterministic
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "gdb, openssh-client, skopeo, umoci, etcd-server, redis-sentinel, zookeeper, nats-server, openvswitch-common, patroni, postgresql-15, python3-pysyncobj, slurm-client")
 include(CPack)
-
-if(ORDEAL_TESTS)
-  add_test(NAME Installation.WorksFromAnyFolder COMMAND ${CMAKE_CURRENT_LIST_DIR}/installed_test.sh cmake ${PROJECT_BINARY_DIR})
-  add_test(NAME Installation.WorksFromThePackage COMMAND ${CMAKE_CURRENT_LIST_DIR}/installed_test.sh package ${PROJECT_BINARY_DIR})
-  set_tests_properties(Installation.WorksFromAnyFolder Installation.WorksFromThePackage
-                       PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT ${test_timeout})
-  if(has_simulator AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize=")  # as in a release
-    add_test(NAME Installation.WorksFromTheArchive COMMAND ${CMAKE_CURRENT_LIST_DIR}/installed_test.sh archive ${PROJECT_BINARY_DIR})
-    add_test(NAME CiJobs.GuardAServerInItsOwnRepository COMMAND ${CMAKE_CURRENT_LIST_DIR}/ci_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(Installation.WorksFromTheArchive CiJobs.GuardAServerInItsOwnRepository
-                         PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT 900 COST 100)
-  endif()
-endif()

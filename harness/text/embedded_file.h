@@ -1,4 +1,4 @@
-// The files in templates/ and the gRPC gateway, which the build compiles into the program (cmake/embed.py). Any thread.
+// The files in templates/ and the gRPC gateway, which the build compiles into the program (tools/embed.py). Any thread.
 
 #pragma once
 

@@ -50,7 +50,7 @@ struct SchemaWriter {
       if (key.options.shorthand) forms.push_back(write(key.shape, is_patch));
       if (key.name.empty()) continue;
       const std::string members = value(key.shape, is_patch, key.options.nullable), text = key.description();
-      // Editors show the description, and cmake/docs.py puts the comment into the manual.
+      // Editors show the description, and tools/docs.py puts the comment into the manual.
       properties.push_back(fmt::format(R"("{}":{{"description":{},"$comment":{},{}}})", key.name,
                                        schema_string(without_links(text)), schema_string(text), members));
       Members spellings{fmt::format(R"("required":["{}"])", key.name)};

@@ -88,7 +88,7 @@ def stale_blocks(file: Path, ordeal: str, write: bool) -> list[str]:
     if write:
         file.write_text(current)
         return []
-    return [f"{file.relative_to(ROOT)}: a generated block is stale; run: cmake/docs.py write {ordeal}"]
+    return [f"{file.relative_to(ROOT)}: a generated block is stale; run: tools/docs.py write {ordeal}"]
 
 
 def undocumented_keys(ordeal: str) -> list[str]:

@@ -47,7 +47,7 @@ class CiJobs(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         directory = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        subprocess.run([ROOT / "cmake/archive.sh", BUILD, directory], check=True)
+        subprocess.run([ROOT / "tools/archive.sh", BUILD, directory], check=True)
         cls.archive = next(directory.glob("*.tar.gz"))
 
     def setUp(self) -> None:

@@ -2,11 +2,11 @@
 # Tests that the shortcuts of tidy.py and tidy_scope.cc hide no planted finding: tidy_test.sh BUILD
 set -euo pipefail
 tidy=$(realpath "$(dirname "$0")")/tidy.py
-[ -f "$1/cmake/libtidy-scope.so" ] || { echo "skipped: only ./test.sh release builds the clang-tidy plugin"; exit 77; }
+[ -f "$1/tools/libtidy-scope.so" ] || { echo "skipped: only ./test.sh release builds the clang-tidy plugin"; exit 77; }
 directory=$(realpath "$(mktemp -d)")
 trap 'rm -rf "$directory"' EXIT
 mkdir -p "$directory"/{build/Unity,checker}
-ln -s "$(realpath "$1")/cmake" "$directory/build/cmake"
+ln -s "$(realpath "$1")"/{cmake,tools} "$directory/build"
 cd "$directory/checker"
 printf '#include "%s"\n' "$PWD"/{first,second}.cc >../build/Unity/group.cxx
 echo "[{\"file\": \"$directory/build/Unity/group.cxx\", \"command\": \"c++\"}]" >../build/compile_commands.json

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Prints what test.sh skipped and why. The failed tests follow, because CI may show only the end of a log.
 
-skipped.py RESULTS [STEP...]   RESULTS: a directory with ctest's JUnit files, if any test ran. STEP: "what: why".
+summarize_tests.py RESULTS [STEP...]   RESULTS: a directory with ctest's JUnit files, if any test ran. STEP: "what: why".
 
 A GoogleTest case gives its reason with GTEST_SKIP; a script prints "skipped: REASON" and exits with 77.
 """

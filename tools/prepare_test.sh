@@ -5,9 +5,9 @@ source=$(realpath "$(dirname "$0")/..")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
-mkdir -p path cmake build/release/bin
+mkdir -p path tools build/release/bin
 cp "$source/quickstart.sh" .
-cp "$source/cmake/prepare.sh" cmake
+cp "$source/tools/prepare.sh" tools
 for program in bash cat dirname grep id mkdir; do ln -s "$(type -P "$program")" path; done
 ln -s "$(type -P echo)" build/release/bin/ordeal
 

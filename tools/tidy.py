@@ -59,7 +59,7 @@ def groups_of(files: set[Path], compiled: list[Group]) -> list[Group]:
 
 class Linter:
     def __init__(self, build: Path, scratch: Path) -> None:
-        self.plugin = build / "cmake/libtidy-scope.so"
+        self.plugin = build / "tools/libtidy-scope.so"
         self.passed = build / "tidy-passed"
         self.passed.mkdir(exist_ok=True)
         self.scratch = scratch

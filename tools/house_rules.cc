@@ -58,6 +58,7 @@ const std::vector<Folder> folders = {
      {"target-raftd/raft", "target-raftd/kv", "target-raftd/storage", "target-raftd/net", "target-raftd/daemon"}},
     {"target-raftd/bench", {}},
     {"cmake", {}},
+    {"tools", {}},
 };
 
 // Layers: a directory may include only those before it, so that there are no cycles. "." stands for the files that are
@@ -156,7 +157,7 @@ void check_layers(const std::string& where, const std::string& path, const std::
     if (path.ends_with("_test.cc") && (!layering.binds_tests || is_test_support)) continue;
     const auto from = layer_of(layering, path), to = layer_of(layering, include);
     if (from == layering.layers.end() || to == layering.layers.end()) {
-      report(where, "a directory of " + layering.path + "/ is in no layer", "add it in cmake/house_rules.cc");
+      report(where, "a directory of " + layering.path + "/ is in no layer", "add it in tools/house_rules.cc");
     } else if (to > from) {
       report(where, "includes \"" + include + "\" from a higher layer", "move what both need to the lower layer");
     }
@@ -344,7 +345,7 @@ int main(int argc, char** argv) {
       ++files;
       check_name(path);
       check_lines(entry.path(), path, *folder);
-      if (top.path != "cmake") check_lists(entry.path(), path);
+      if (top.path != "tools") check_lists(entry.path(), path);
       if (extension == ".cc") check_listed(root, entry.path(), path);
       if (extension == ".h") check_types(entry.path(), path);
     }

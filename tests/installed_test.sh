@@ -16,7 +16,7 @@ case $1 in
     dpkg-deb --extract "$folder"/package/*.deb "$folder/root"
     mv "$folder/root/usr" "$folder/prefix" ;;
   archive)
-    "$source/cmake/archive.sh" "$2" "$folder"
+    "$source/tools/archive.sh" "$2" "$folder"
     (cd "$folder" && sha256sum --check ./*.sha256 && mkdir prefix && tar -xf ./*.tar.gz -C prefix --strip-components=1) ;;
   clone)
     git clone --quiet "file://$source" "$folder/clone"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Tests skipped.py with a real ctest, on tests that pass, fail and skip.
+# Tests summarize_tests.py with a real ctest, on tests that pass, fail and skip.
 set -euo pipefail
-skipped=$(realpath "$(dirname "$0")")/skipped.py
+summarize=$(realpath "$(dirname "$0")")/summarize_tests.py
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT
 cd "$directory"
@@ -16,7 +16,7 @@ set_tests_properties(Script Silent First Second PROPERTIES SKIP_RETURN_CODE 77)
 END
 ctest -E Second --output-junit 1.xml >ctest.log 2>&1 || true
 ctest -R Second --output-junit 2.xml >ctest.log 2>&1
-diff - <("$skipped" . "a step: its reason") <<'END'
+diff - <("$summarize" . "a step: its reason") <<'END'
 
 Skipped:
   a step: its reason
@@ -35,4 +35,4 @@ From the output of Fails:
 Failed:
   Fails
 END
-"$skipped" missing | grep -q "all tests: "
+"$summarize" missing | grep -q "all tests: "
