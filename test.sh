@@ -63,7 +63,7 @@ raftd_changed_lately() {
     ! git diff --quiet HEAD~15 -- target-raftd ':!*_test.cc' ':!*/testing/*' ':!*.md' ':!*.json' ':!*CMakeLists.txt'
 }
 
-sources '*.cc' '*.h' | xargs clang-format-14 --dry-run -Werror
+sources '*.cc' '*.h' | xargs clang-format-19 --dry-run -Werror
 git grep --untracked -lE '^#!.*sh$' | xargs shellcheck -x --severity=warning
 sources '*.py' | xargs flake8 --max-line-length=120
 sources '*.py' | xargs mypy --strict --scripts-are-modules --cache-dir=build/mypy

@@ -57,7 +57,7 @@ std::string Descriptor::read_rest() const {
 }
 
 std::uint64_t Descriptor::size() const {
-  struct stat status {};
+  struct stat status{};
   return ::fstat(number_, &status) == 0 ? static_cast<std::uint64_t>(status.st_size) : 0;
 }
 

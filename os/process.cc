@@ -100,7 +100,7 @@ int stream_source(int descriptor) {
 
 // Some launchers leave SIGCHLD ignored. The kernel would then discard the exit status of every child.
 void keep_exit_statuses() {
-  struct sigaction action {};
+  struct sigaction action{};
   if (::sigaction(SIGCHLD, nullptr, &action) == 0 && action.sa_handler == SIG_IGN) ::signal(SIGCHLD, SIG_DFL);
 }
 

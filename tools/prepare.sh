@@ -19,7 +19,7 @@ packaging_packages=(dpkg-dev file patchelf)
 grpc_packages=(python3-h2 python3-protobuf protobuf-compiler)
 test_packages=("${grpc_packages[@]}" python3-grpcio python3-jsonschema python3-yaml
   libgtest-dev libgmock-dev gdb patch mkdocs "${packaging_packages[@]}" "${install_packages[@]}")
-lint_packages=(clang-format-14 clang-tidy-14 shellcheck flake8 mypy)
+lint_packages=(clang-format-19 clang-tidy-14 shellcheck flake8 mypy)
 target_packages=(etcd-server redis-server redis-sentinel zookeeper nats-server openvswitch-common
                  patroni postgresql-15 python3-pysyncobj python3-bson skopeo umoci
                  munge slurmctld slurmd slurm-client openssh-server uidmap)  # real systems, which tests run if they can

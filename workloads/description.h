@@ -44,7 +44,7 @@ struct About {
 template <typename Spec>
 struct Share {
   std::string_view f;
-  int Spec::*share;
+  int Spec::* share;
   bool needed = false;  // without it there would be nothing to read
 };
 template <typename Spec>

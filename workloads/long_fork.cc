@@ -58,9 +58,8 @@ class LongForkGenerator : public Generator {
   }
 
   std::vector<Operation> final_reads() const override {
-    return newest((keys_ + group_ - 1) / group_, [this](const std::string& group) {
-      return Operation{"txn", "", reads_of(std::stoull(group))};
-    });
+    return newest((keys_ + group_ - 1) / group_,
+                  [this](const std::string& group) { return Operation{"txn", "", reads_of(std::stoull(group))}; });
   }
 
   Operation probe() const override { return transaction_that_reads("0"); }

@@ -39,13 +39,13 @@ using checker::Value;
 // A workload that can be part of a mixture.
 struct Ingredient {
   std::string_view name, check;
-  int MixedSpec::*share;
+  int MixedSpec::* share;
   std::unique_ptr<Generator> (*generator)(const MixedSpec& mixed, std::uint64_t seed);
   std::vector<std::string> (*requests)();
 };
 
 template <typename Spec>
-Ingredient ingredient(int MixedSpec::*share) {
+Ingredient ingredient(int MixedSpec::* share) {
   return {.name = Spec::name,
           .check = Spec::check,
           .share = share,

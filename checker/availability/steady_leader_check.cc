@@ -63,7 +63,7 @@ std::string times(std::size_t count) {
 
 // The most frequent first.
 std::vector<std::pair<std::string, std::size_t>> counted(const std::vector<Deposition>& all,
-                                                         std::string Deposition::*what) {
+                                                         std::string Deposition::* what) {
   std::map<std::string, std::size_t> counts;
   for (const Deposition& one : all) ++counts[one.*what];
   std::vector<std::pair<std::string, std::size_t>> sorted(counts.begin(), counts.end());

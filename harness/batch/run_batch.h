@@ -54,8 +54,7 @@ BatchEnd run_in_order(std::size_t count, const std::function<RunSpec(std::size_t
                       const BatchOptions& options, const std::function<bool()>& should_stop = Batch().should_stop);
 inline BatchEnd run_in_order(const std::vector<RunSpec>& runs, const RunHandler& finished, const BatchOptions& options,
                              const std::function<bool()>& should_stop = Batch().should_stop) {
-  return run_in_order(
-      runs.size(), [&](std::size_t index) { return runs[index]; }, finished, options, should_stop);
+  return run_in_order(runs.size(), [&](std::size_t index) { return runs[index]; }, finished, options, should_stop);
 }
 
 }  // namespace ordeal::harness

@@ -195,7 +195,9 @@ TEST(ProbeCache, KeepsASuccessUntilItsFileChanges) {
   const ProbeCache cache;
   EXPECT_EQ(probe("hash", ""), "");
   EXPECT_EQ(probe("hash", "first"), "first");
-  { const ProbeCache nested; }
+  {
+    const ProbeCache nested;
+  }
   EXPECT_EQ(probe("hash", "second"), "first");
   EXPECT_EQ(probe("version", "1.0"), "1.0");
   root.write("binary", "rebuilt");

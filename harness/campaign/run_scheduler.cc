@@ -144,7 +144,7 @@ std::optional<RunScheduler::Objection> RunScheduler::objection_to(const Group& g
 }
 
 bool RunScheduler::has_slot_for(const RunProfile& profile) const {
-  const auto is_crowded = [&](bool RunProfile::*kind) {
+  const auto is_crowded = [&](bool RunProfile::* kind) {
     const auto alike = std::ranges::count_if(running_, [&](const auto& entry) { return entry.second.profile.*kind; });
     return profile.*kind && alike > 0 && (alike + 1) * slots_per_large_run > std::ssize(running_) + 1;
   };

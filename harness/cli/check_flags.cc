@@ -40,8 +40,7 @@ void begin_interruptible_check(checker::LinearizableOptions& options) {
 std::map<std::uint64_t, std::int64_t> given_order(const std::vector<std::string>& texts) {
   std::vector<std::int64_t> numbers;
   for (std::string text : texts) {
-    std::replace_if(
-        text.begin(), text.end(), [](char c) { return c == '=' || c == ',' || c == '{' || c == '}'; }, ' ');
+    std::replace_if(text.begin(), text.end(), [](char c) { return c == '=' || c == ',' || c == '{' || c == '}'; }, ' ');
     std::istringstream words(text);
     for (std::string word; words >> word;) {
       const auto number = parse_decimal<std::int64_t>(word);

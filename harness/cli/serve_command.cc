@@ -44,7 +44,7 @@ void require_usable(const std::string& token) {
 
 // Of what the server writes nothing is needed (remembered_runs.h), so a signal may end it at once.
 void end_at_once() {
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = [](int) { ::_exit(static_cast<int>(ExitCode::valid)); };
   for (const int signal : {SIGINT, SIGTERM, SIGHUP}) ::sigaction(signal, &action, nullptr);
 }

@@ -55,8 +55,7 @@ class Connection {
   template <class Result>
   Result run(asio::awaitable<Result> work) {
     std::optional<Result> result;
-    asio::co_spawn(
-        io, [&]() -> asio::awaitable<void> { result = co_await std::move(work); }, asio::detached);
+    asio::co_spawn(io, [&]() -> asio::awaitable<void> { result = co_await std::move(work); }, asio::detached);
     io.restart();
     while (!result && io.run_one() > 0) {
       if (more && !result) std::exchange(more, {})();

@@ -21,7 +21,7 @@ using UsageField = std::int64_t ResourceUsage::*;
 struct Resource {
   const char *key, *noun;  // the key is in target files and fingerprints
   UsageField used;
-  std::uint64_t GrowthAllowance::*allowed;
+  std::uint64_t GrowthAllowance::* allowed;
   bool is_bytes;
 
   std::string text(const ResourceSample& sample) const {

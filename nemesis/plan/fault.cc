@@ -73,13 +73,7 @@ Hurts hurts(const Fault& fault) {
 }
 
 bool strikes_frozen(const Fault& fault) {
-  return std::visit(
-      []<typename One>(const One&) {
-        return requires {
-          requires One::strikes_frozen;
-        };
-      },
-      fault);
+  return std::visit([]<typename One>(const One&) { return requires { requires One::strikes_frozen; }; }, fault);
 }
 
 bool heals_last(const Fault& fault) {

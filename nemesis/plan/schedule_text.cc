@@ -84,9 +84,7 @@ std::string to_json(const Aim& aim) {
 std::string to_json_line(const ScheduledFault& fault) {
   std::string settings;
   for_each_setting(fault.fault, [&](const About& about, const auto& value, const auto& default_value) {
-    const bool is_optional = about.often_unsaid || requires {
-      value.has_value();
-    };
+    const bool is_optional = about.often_unsaid || requires { value.has_value(); };
     if (!is_optional || value != default_value)
       settings += fmt::format(",\"{}\":{}", about.in_schedule, json_of(value));
   });

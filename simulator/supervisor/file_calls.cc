@@ -159,7 +159,7 @@ bool concerns_disk(const Thread& thread, const seccomp_data& call) {
   const nemesis::WatchedCall* const rule = nemesis::rule_of(call);
   if (rule == nullptr || rule->kind == nemesis::CallKind::harmless) return false;
   if (rule->kind != nemesis::CallKind::write && rule->kind != nemesis::CallKind::read) return true;
-  struct stat status {};
+  struct stat status{};
   return ::fstat(thread.process.duplicate(thread.int_argument(0)).get(), &status) == 0 && S_ISREG(status.st_mode);
 }
 

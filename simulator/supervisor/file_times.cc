@@ -23,13 +23,13 @@ FileTimes::FileTimes(Agenda& agenda, Poller& poller)
       changes_(poller, os::Descriptor(require_inotify(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC))), EPOLLIN,
                [this](std::uint32_t) { read_changes(); }) {
   // The sandbox has mounted /proc before it created any other file.
-  struct stat root {};
+  struct stat root{};
   ::stat("/proc", &root);
   real_start_ = from_timespec(root.st_mtim);
 }
 
 Time* FileTimes::follow(const std::string& path, const Host& host) {
-  struct stat status {};
+  struct stat status{};
   if (::stat(path.c_str(), &status) != 0 || !(S_ISREG(status.st_mode) || S_ISDIR(status.st_mode))) return nullptr;
   read_changes();
   const std::pair identity(status.st_dev, status.st_ino);

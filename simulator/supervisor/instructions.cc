@@ -94,7 +94,7 @@ std::vector<std::size_t> find_random_instructions(std::string_view code) {
 
 void CodePatcher::patch_mapping(const Tracee& process, const os::Descriptor& file, Word address, Word length,
                                 Word offset) {
-  struct stat status {};
+  struct stat status{};
   if (::fstat(file.get(), &status) != 0 || offset >= static_cast<Word>(status.st_size)) return;
   length = std::min(length, static_cast<Word>(status.st_size) - offset);
   const auto [entry, is_new] = found_.try_emplace({status.st_dev, status.st_ino, offset, length});

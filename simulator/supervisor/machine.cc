@@ -16,7 +16,7 @@ namespace {
 using namespace std::chrono_literals;
 
 struct stat status_of(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   ::stat(path.c_str(), &status);
   return status;
 }

@@ -71,13 +71,9 @@ pid_t start_traced(const std::function<int()>& main) {
 // AddressSanitizer reads the clock at any time.
 struct WithoutTimestamps {
 #if !defined(__SANITIZE_ADDRESS__)
-  WithoutTimestamps() {
-    ::prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
-  }
+  WithoutTimestamps() { ::prctl(PR_SET_TSC, PR_TSC_SIGSEGV); }
 #endif
-  ~WithoutTimestamps() {
-    ::prctl(PR_SET_TSC, PR_TSC_ENABLE);
-  }
+  ~WithoutTimestamps() { ::prctl(PR_SET_TSC, PR_TSC_ENABLE); }
 };
 
 }  // namespace
@@ -93,7 +89,7 @@ int simulate(const Options& options, const std::function<int()>& main) {
   const pid_t harness = start_traced(main);
   set_soft_limit(RLIMIT_NOFILE, RLIM_INFINITY);
   std::signal(SIGPIPE, SIG_IGN);
-  struct sigaction without_stops {};
+  struct sigaction without_stops{};
   without_stops.sa_flags = SA_NOCLDSTOP;
   ::sigaction(SIGCHLD, &without_stops, nullptr);
   const WithoutTimestamps for_speed;

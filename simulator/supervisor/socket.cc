@@ -19,7 +19,7 @@ constexpr sockaddr_un relay_address{AF_UNIX, "/run/ordeal-simulator"};
 constexpr std::uint32_t output_events = EPOLLIN | EPOLLRDHUP;
 
 ino_t inode_of_socket(const os::Descriptor& file) {
-  struct stat status {};
+  struct stat status{};
   return ::fstat(file.get(), &status) == 0 && S_ISSOCK(status.st_mode) ? status.st_ino : 0;
 }
 

@@ -29,7 +29,7 @@ Time real_clock(clockid_t clock) {
 }  // namespace
 
 Watchdog::Watchdog(Machine& machine) : machine_(machine) {
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = [](int) {};  // without SA_RESTART, it interrupts waitpid()
   ::sigaction(SIGALRM, &action, nullptr);
   ::sigaddset(&action.sa_mask, SIGALRM);
@@ -99,7 +99,7 @@ bool Watchdog::is_blocked(const Thread& running) {
   const bool is_harness = running.process.is_harness;
   if (is_file_lock(call) && !is_harness) return true;
   if (is_transfer(call) && !(is_harness && descriptor <= STDERR_FILENO)) {
-    struct stat file {};
+    struct stat file{};
     ::fstat(running.process.duplicate(static_cast<int>(descriptor)).get(), &file);
     if (!S_ISREG(file.st_mode) && !S_ISCHR(file.st_mode)) return true;
   }

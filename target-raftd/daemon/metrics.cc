@@ -98,7 +98,7 @@ void write_server(Page& page, const MetricsReport& report, const RequestMetrics&
 
 void write_peers(Page& page, const std::vector<MetricsReport::Peer>& peers) {
   using Peer = MetricsReport::Peer;
-  const auto family = [&](std::string_view name, std::string_view type, std::string_view help, auto Peer::*member) {
+  const auto family = [&](std::string_view name, std::string_view type, std::string_view help, auto Peer::* member) {
     page.describe(name, type, help);
     for (const Peer& peer : peers) page.sample(name, fmt::format("peer=\"{}\"", peer.id), std::uint64_t{peer.*member});
   };

@@ -29,8 +29,7 @@ Incoming::Incoming(std::shared_ptr<Local> local)
 
 void Incoming::start() {
   // The coroutines own this object for as long as they run.
-  asio::co_spawn(
-      local_->loop, [self = shared_from_this()] { return self->accept_forever(); }, asio::detached);
+  asio::co_spawn(local_->loop, [self = shared_from_this()] { return self->accept_forever(); }, asio::detached);
 }
 
 void Incoming::close(const std::string& reason) {
@@ -72,8 +71,7 @@ asio::awaitable<void> Incoming::accept_forever() {
     // If the side that dialled was merely paused, it should find its connection alive: so wait longer than it does.
     auto link = std::make_shared<Link>(std::move(socket), local_->config.max_queue_bytes, 5 * local_->config.silence);
     links_.emplace(link, 0);
-    asio::co_spawn(
-        local_->loop, [self = shared_from_this(), link] { return self->serve(link); }, asio::detached);
+    asio::co_spawn(local_->loop, [self = shared_from_this(), link] { return self->serve(link); }, asio::detached);
   }
 }
 

@@ -39,8 +39,7 @@ Outgoing::Outgoing(std::shared_ptr<Local> local, raft::NodeId peer, Address addr
 
 void Outgoing::start() {
   // The coroutine owns this object for as long as it runs.
-  asio::co_spawn(
-      local_->loop, [self = shared_from_this()] { return self->dial_forever(); }, asio::detached);
+  asio::co_spawn(local_->loop, [self = shared_from_this()] { return self->dial_forever(); }, asio::detached);
 }
 
 void Outgoing::close(std::string reason) {

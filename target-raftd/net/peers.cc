@@ -36,8 +36,7 @@ struct Peers::State : std::enable_shared_from_this<Peers::State> {
 void Peers::State::start() {
   incoming->start();
   // The coroutine owns this state for as long as it runs.
-  asio::co_spawn(
-      local->loop, [self = shared_from_this()] { return self->watch_forever(); }, asio::detached);
+  asio::co_spawn(local->loop, [self = shared_from_this()] { return self->watch_forever(); }, asio::detached);
   set_addresses(local->config.addresses);
 }
 

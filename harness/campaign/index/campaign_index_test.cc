@@ -129,7 +129,9 @@ TEST_F(CampaignIndexTest, ANightSaysWhyASituationNeverCameUp) {
 }
 
 TEST_F(CampaignIndexTest, OfANewerVersionIsRefused) {
-  { const CampaignIndex created(folder_.path()); }
+  {
+    const CampaignIndex created(folder_.path());
+  }
   Database(folder_.path() / "campaigns.sqlite").run_all("PRAGMA user_version = 1000");
   EXPECT_THROW(CampaignIndex(folder_.path()), ConfigError);
 }

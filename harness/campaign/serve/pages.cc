@@ -112,7 +112,7 @@ Markup campaign_table(const std::vector<CampaignTally>& campaigns, const Campaig
 }
 
 // A text input of the filter, which suggests the values of the latest runs.
-TemplateFields filter_input(const char* name, const std::string& value, const RunPage& page, std::string RunRow::*of) {
+TemplateFields filter_input(const char* name, const std::string& value, const RunPage& page, std::string RunRow::* of) {
   std::set<std::string> values;
   for (const RunRow& run : page.latest) values.insert(run.*of);
   TemplateList suggestions;

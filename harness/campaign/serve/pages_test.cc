@@ -32,11 +32,11 @@ TEST(Pages, ShowTextsOfTargetsAsText) {
   for (const std::string& page :
        {overview_page({playing}, {campaign}, {one}),
         runs_page({.filter = filter,
-        .campaign = campaign.campaign,
-        .number = 2,
-        .runs = {one},
-        .latest = {one},
-        .has_more = true}),
+                   .campaign = campaign.campaign,
+                   .number = 2,
+                   .runs = {one},
+                   .latest = {one},
+                   .has_more = true}),
         campaigns_page({campaign}), campaign_page(night), active_runs_page({playing}),
         folder_page({.folder = hostile, .entries = {entry}, .nodes = {{hostile, {entry}}}, .run = one}),
         folder_page({.folder = hostile, .is_run = true}), refusal_page(hostile, hostile)}) {

@@ -108,9 +108,7 @@ TEST_F(EarlierVersions, HistoriesOfEachFormHoldTheSameEvents) {
 TEST_F(EarlierVersions, KeepTheirPromisesWhereTheyAreCollected) {
   const char* named = std::getenv("ORDEAL_RELEASED");
   const fs::path released = named != nullptr ? fs::path(named) : fs::path(ORDEAL_CONFIGS) / "../../shared/released";
-  if (!fs::exists(released / "check"))
-    GTEST_SKIP() << "no " << released / "check"
-                 << "; set ORDEAL_RELEASED";
+  if (!fs::exists(released / "check")) GTEST_SKIP() << "no " << released / "check" << "; set ORDEAL_RELEASED";
   const Finished check =
       shell("bash " + quoted(released / "check") + " " + quoted(fs::path(ORDEAL_PROGRAM).parent_path()));
   EXPECT_EQ(check.exit_code, 0) << check.said;

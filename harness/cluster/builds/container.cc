@@ -25,7 +25,7 @@ std::string find_in_image(const os::Descriptor& root, const std::string& name, c
   std::istringstream directories(search_path);
   for (std::string directory; std::getline(directories, directory, ':');) {
     std::string path = fmt::format("{}/{}", directory, name);
-    struct stat file {};
+    struct stat file{};
     if (::fstat(os::resolve_in_root(root, path).get(), &file) == 0 && S_ISREG(file.st_mode) &&
         (file.st_mode & S_IXUSR) != 0)
       return path;

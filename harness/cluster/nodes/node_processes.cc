@@ -69,8 +69,7 @@ NodeProcesses::NodeProcesses(const Target& target, std::vector<SandboxNode> node
     probes.push_back(probes_of(node.sandbox.name));
   }
   group_watch_ = std::make_unique<GroupWatch>(target_, *this);
-  observer_ = std::make_unique<ClusterObserver>(
-      probes, [this] { return this->members(); }, clock_);
+  observer_ = std::make_unique<ClusterObserver>(probes, [this] { return this->members(); }, clock_);
   monitor_ = std::make_unique<Monitor>(std::move(folders), target);
 }
 

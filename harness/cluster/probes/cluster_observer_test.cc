@@ -36,8 +36,7 @@ class ClusterObserverTest : public ::testing::Test {
       if (++responses_ == ends_at_response_) observer_->node_ended("n1");
       return std::chrono::nanoseconds(responses_.load());
     };
-    observer_.emplace(
-        nodes, [names] { return names; }, clock);
+    observer_.emplace(nodes, [names] { return names; }, clock);
   }
   // A leader probe that is added later is not polled, so the server receives only the test's requests.
   void add_leader_probe(NodeProbes node) {

@@ -31,7 +31,7 @@ ProbeCache::~ProbeCache() {
 std::string cached_probe(const std::string& name, const std::filesystem::path& subject,
                          const std::function<std::string()>& probe) {
   const char* directory = std::getenv(probe_cache_variable);
-  struct stat file {};
+  struct stat file{};
   if (directory == nullptr || (!subject.empty() && ::stat(subject.c_str(), &file) != 0)) return probe();
   const std::string entry =
       fmt::format("{}/{:x}-{}-{}-{}-{}.{}", directory, std::hash<std::string>()(name), file.st_dev, file.st_ino,

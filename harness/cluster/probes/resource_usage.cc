@@ -47,7 +47,7 @@ struct ResourceMeter {
   void add_directory(const fs::path& directory, const fs::path& relative) {
     for_each_entry(directory, [&](const fs::path& path) {
       const fs::path name = relative / path.filename();
-      struct stat file {};
+      struct stat file{};
       if (::lstat(path.c_str(), &file) != 0 || !data_files.emplace(file.st_dev, file.st_ino).second) return;
       if (S_ISDIR(file.st_mode)) return add_directory(path, name);
       const auto matches = [&](const std::string& glob) {
@@ -72,7 +72,7 @@ struct ResourceMeter {
     usage.reserved += 1024 * field("\nVmData:");
     usage.threads += field("\nThreads:");
     for_each_entry(fmt::format("/proc/{}/fd", pid), [&](const fs::path& path) {
-      struct stat file {};
+      struct stat file{};
       if (::stat(path.c_str(), &file) != 0 || data_files.erase({file.st_dev, file.st_ino}) == 0) ++usage.descriptors;
     });
   }

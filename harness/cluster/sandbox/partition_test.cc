@@ -157,11 +157,8 @@ TEST_P(LinkInjector, WorksFromAnyThreadAndLeavesItInItsNamespace) {
 TEST_P(LinkInjector, AFailureInOneNodeLeavesNoRuleInTheOthers) {
   in_world(2, [&](World& world) {
     world.warm_up("n1<n2 n2<n1");
-    EXPECT_THAT(
-        [&] {
-          world.cut(5, {{"n1", {"n2"}}, {"n2", {"n1", "nonsense"}}});
-        },
-        ::testing::ThrowsMessage<std::runtime_error>(HasSubstr("cannot inject partition #5: n2: ")));
+    EXPECT_THAT([&] { world.cut(5, {{"n1", {"n2"}}, {"n2", {"n1", "nonsense"}}}); },
+                ::testing::ThrowsMessage<std::runtime_error>(HasSubstr("cannot inject partition #5: n2: ")));
     EXPECT_EQ(world.heard(), "n1<n2 n2<n1");
     world.cut(5, {{"n1", {"n2"}}});  // the number 5 is free again
     EXPECT_EQ(world.heard(), "n2<n1");

@@ -46,7 +46,7 @@ void bind_from_outside(const fs::path& outside, const fs::path& inside) {
 }
 
 void make_read_only(const fs::path& mounted) {
-  struct statvfs status {};
+  struct statvfs status{};
   statvfs(mounted.c_str(), &status);
   const unsigned long locked = status.f_flag & (MS_NOSUID | MS_NODEV | MS_NOEXEC);  // a user namespace must keep them
   require_call(mount(nullptr, mounted.c_str(), nullptr, MS_REMOUNT | MS_BIND | MS_RDONLY | locked, nullptr),

@@ -21,7 +21,7 @@ namespace {
 class SignalScope {
  public:
   SignalScope() {
-    struct sigaction standard {};
+    struct sigaction standard{};
     standard.sa_handler = SIG_DFL;
     sigaction(SIGCHLD, &standard, &child_action_);
     const sigset_t watched = watched_signals();
@@ -37,16 +37,16 @@ class SignalScope {
 
  private:
   sigset_t mask_{};
-  struct sigaction child_action_ {};
+  struct sigaction child_action_{};
 };
 
 bool is_ignored(int signal_number) {
-  struct sigaction action {};
+  struct sigaction action{};
   return sigaction(signal_number, nullptr, &action) == 0 && action.sa_handler == SIG_IGN;
 }
 
 bool is_handled(int signal_number) {
-  struct sigaction action {};
+  struct sigaction action{};
   return sigaction(signal_number, nullptr, &action) == 0 && action.sa_handler != SIG_IGN &&
          action.sa_handler != SIG_DFL;
 }

@@ -227,7 +227,7 @@ TEST_F(Sandbox, CtrlCReachesTheInsideOnce) {
   const pid_t supervisor = start_fresh_process([&] {
     setpgid(0, 0);
     return run_in_sandbox([&] {
-      struct sigaction count {};
+      struct sigaction count{};
       count.sa_handler = [](int) { interrupts = interrupts + 1; };
       sigaddset(&count.sa_mask, SIGTERM);
       sigaction(SIGINT, &count, nullptr);

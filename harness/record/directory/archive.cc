@@ -63,7 +63,7 @@ void Archive::add_next_file() {
   if (!file) return;  // it is gone by now
   const std::unique_ptr<archive_entry, void (*)(archive_entry*)> header(archive_entry_new(), archive_entry_free);
   archive_entry_set_pathname(header.get(), path.lexically_relative(above_).c_str());
-  struct stat status {};
+  struct stat status{};
   const bool is_program = ::fstat(file->descriptor.get(), &status) == 0 && (status.st_mode & S_IXUSR) != 0;
   archive_entry_set_mode(header.get(), file->is_folder ? AE_IFDIR | 0755 : AE_IFREG | (is_program ? 0755U : 0644U));
   archive_entry_set_size(header.get(), static_cast<la_int64_t>(file->size));

@@ -80,7 +80,7 @@ std::uint64_t bytes_of(const RunDirectory& folder) {
   constexpr std::uint64_t block = 512;  // in which stat() counts, whatever the disk's own are
   std::uint64_t blocks = 0;
   for_each_file(folder, [&](const fs::path& file) {
-    struct stat about {};
+    struct stat about{};
     if (stat(file.c_str(), &about) == 0) blocks += static_cast<std::uint64_t>(about.st_blocks);
   });
   return blocks * block;

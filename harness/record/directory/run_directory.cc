@@ -90,7 +90,7 @@ void write_file(const fs::path& file, std::string_view content) {
 }
 
 void require_space(const fs::path& folder) {
-  struct statvfs disk {};
+  struct statvfs disk{};
   // The folder is gone or unreadable; another error will report that.
   if (::statvfs(folder.c_str(), &disk) != 0) return;
   // A total of 0 means that the file system does not count.

@@ -23,7 +23,7 @@ bool is_file_or_folder(const struct stat& about) {
 }
 
 std::optional<StoreFile> opened_in(int folder, const char* name) {
-  struct stat about {};
+  struct stat about{};
   if (::fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) != 0) return std::nullopt;
   if (!is_file_or_folder(about)) return std::nullopt;  // opening a device may have effects
   StoreFile file{.descriptor = os::Descriptor(::openat(folder, name, carefully))};
@@ -60,7 +60,7 @@ std::optional<StoreFile> StoreFiles::open(const fs::path& path) const {
 }
 
 std::uint64_t StoreFiles::stamp(const fs::path& file) const {
-  struct stat about {};
+  struct stat about{};
   if (::fstatat(folder_.get(), file.c_str(), &about, AT_SYMLINK_NOFOLLOW) != 0) return 0;
   std::uint64_t stamp = 1;
   for (const auto part : {about.st_ino, static_cast<ino_t>(about.st_size), static_cast<ino_t>(about.st_mtim.tv_sec),
@@ -82,7 +82,7 @@ std::vector<StoreEntry> StoreFiles::list(const fs::path& folder) const {
       found.push_back({.name = name, .is_folder = true});
       continue;
     }
-    struct stat about {};
+    struct stat about{};
     if (::fstatat(opened->descriptor.get(), name.c_str(), &about, AT_SYMLINK_NOFOLLOW) != 0) continue;
     if (!is_file_or_folder(about)) continue;
     found.push_back(

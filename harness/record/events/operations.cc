@@ -48,7 +48,7 @@ struct Writer {
 };
 
 // Joins the calls or the answers of a transaction.
-std::string accesses_text(const std::vector<AccessText>& accesses, std::string AccessText::*part) {
+std::string accesses_text(const std::vector<AccessText>& accesses, std::string AccessText::* part) {
   std::string text;
   for (const AccessText& access : accesses) {
     if (!(access.*part).empty()) text += (text.empty() ? "" : ", ") + access.*part;

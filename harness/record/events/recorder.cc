@@ -36,7 +36,7 @@ os::Descriptor open_history(const std::filesystem::path& file) {
   os::Descriptor descriptor(open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
   if (!descriptor.is_open())
     refuse_history(errno, file, "cannot be created; check that its directory exists and is writable");
-  struct stat status {};
+  struct stat status{};
   if (fstat(descriptor.get(), &status) == 0 && status.st_size == 0) return descriptor;
   refuse_history(EEXIST, file, "already contains events from another run; use a new run directory");
 }

@@ -28,7 +28,7 @@ std::vector<std::filesystem::path> files_at(const std::string& path) {
 
 std::unique_ptr<checker::ByteSource> open_raw(const std::string& path, const std::string& name) {
   os::Descriptor file(path == "-" ? ::dup(STDIN_FILENO) : ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  struct stat status {};
+  struct stat status{};
   if (!file.is_open() || ::fstat(file.get(), &status) != 0) {
     throw std::system_error(errno, std::generic_category(), fmt::format("{}: cannot be opened; check the path", name));
   }

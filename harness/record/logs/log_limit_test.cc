@@ -28,7 +28,7 @@ class TrimmedLog : public ::testing::Test {
     write(text);
   }
   std::uint64_t disk_bytes() const {
-    struct stat about {};
+    struct stat about{};
     return ::stat(file_.c_str(), &about) == 0 ? static_cast<std::uint64_t>(about.st_blocks) * 512 : 0;
   }
   std::vector<LogAlarm> alarms() const { return scan_logs(folder_.path(), {"panic"}, 20, {"^FATAL"}); }

@@ -52,7 +52,7 @@ inline std::string stored_name(const std::string& member, bool is_duration) {
 template <typename T>
 void for_each_field(auto&& field) {
   boost::mp11::mp_for_each<boost::describe::describe_members<T, boost::describe::mod_public>>([&](auto member) {
-    constexpr bool is_duration = std::is_same_v<decltype(member.pointer), std::chrono::nanoseconds T::*const>;
+    constexpr bool is_duration = std::is_same_v<decltype(member.pointer), std::chrono::nanoseconds T::* const>;
     field(stored_name(member.name, is_duration).c_str(), member.pointer);
   });
 }

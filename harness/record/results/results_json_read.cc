@@ -73,7 +73,7 @@ class JsonPlace {
     }
   }
   template <typename T>
-  requires std::is_class_v<T>
+    requires std::is_class_v<T>
   void read(T& into) const {
     for_each_field<T>([&](const char* name, auto member) { read_field(name, into.*member); });
   }

@@ -49,7 +49,8 @@ struct ToJson {
     return object_of(members);
   }
   template <typename T>
-  requires std::is_class_v<T> json::value operator()(const T& fields) const {
+    requires std::is_class_v<T>
+  json::value operator()(const T& fields) const {
     json::object object;
     for_each_field<T>([&](const char* name, auto member) { object[name] = (*this)(fields.*member); });
     return object;

@@ -129,7 +129,7 @@ void draw_latency(Svg& svg, const ChartFrame& frame, const TimeSlices& slices, d
     const auto level = static_cast<std::int64_t>(std::llround(std::pow(10, decade)));
     frame.draw_level(svg, height_of(nanoseconds(level)), duration_text(nanoseconds(level)));
   }
-  const auto line = [&](nanoseconds TimeSlice::*quantile, const char* style) {
+  const auto line = [&](nanoseconds TimeSlice::* quantile, const char* style) {
     std::string path;
     bool pen_down = false;
     for (std::size_t at = 0; at < slices.slices.size(); ++at) {

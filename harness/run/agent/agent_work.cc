@@ -270,27 +270,19 @@ class Agent {
   }
 
   NodeProcesses::Listeners listeners() {
-    return {.exit = [this](const NodeExit& exit) { tell_end(exit); },
-            .began =
-                [this](const nemesis::Node&, pid_t process) {
-                  tell({{{"event", "began"}, {"process", process}}});
-                },
-            .program_ended =
-                [this](const nemesis::Node&) {
-                  tell({{{"event", "program-ended"}}});
-                },
-            .emptied =
-                [this](const nemesis::Node&) {
-                  tell({{{"event", "emptied"}}});
-                },
-            .captured = [this](const CapturedValue& value) { tell({captured_fields("event", value)}); },
-            .outside_file =
-                [this](const nemesis::OutsideFile& file) {
-                  tell({{{"event", "outside-file"},
-                         {"path", file.path},
-                         {"use", static_cast<int>(file.use)},
-                         {"age", file.age.count()}}});
-                }};
+    return {
+        .exit = [this](const NodeExit& exit) { tell_end(exit); },
+        .began = [this](const nemesis::Node&, pid_t process) { tell({{{"event", "began"}, {"process", process}}}); },
+        .program_ended = [this](const nemesis::Node&) { tell({{{"event", "program-ended"}}}); },
+        .emptied = [this](const nemesis::Node&) { tell({{{"event", "emptied"}}}); },
+        .captured = [this](const CapturedValue& value) { tell({captured_fields("event", value)}); },
+        .outside_file =
+            [this](const nemesis::OutsideFile& file) {
+              tell({{{"event", "outside-file"},
+                     {"path", file.path},
+                     {"use", static_cast<int>(file.use)},
+                     {"age", file.age.count()}}});
+            }};
   }
 
   void tell_end(const NodeExit& exit) {

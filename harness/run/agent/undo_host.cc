@@ -44,7 +44,7 @@ void prepare_rules(const std::string& address, std::uint16_t port) {
 }
 
 void undo_host() {
-  struct stat found {};
+  struct stat found{};
   if (::lstat(agent_folder().c_str(), &found) != 0 || found.st_uid != ::getuid()) return;
   if (std::filesystem::exists(rules_mark())) {
     for (const char* table : tables) {

@@ -179,8 +179,7 @@ StepOutcome Executor::execute(const script::TransferLeadership& step) {
   if (step.expect == script::Expect::done) timeouts.if_accepted = timeouts.otherwise = successor_timeout;
   nemesis::LeadershipTransfer transfer{.from = node(step.from), .to = node(step.to)};
   for (const Time began = now();; back_off(began)) {
-    transfer.run(
-        environment_.control, [this] { return find_leader(); }, timeouts);
+    transfer.run(environment_.control, [this] { return find_leader(); }, timeouts);
     if (step.expect == script::Expect::any || (should_fail && !transfer.reply.accepted))
       return passed(transfer.reply.said);
     const std::string seen = transfer.describe();

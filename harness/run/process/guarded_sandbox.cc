@@ -54,7 +54,7 @@ void on_abort(int signal) {
 
 void collect_crash_reason() {
   abort_message = static_cast<const char* const*>(::dlsym(RTLD_DEFAULT, "__abort_msg"));
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = on_abort;
   action.sa_flags = static_cast<int>(SA_RESETHAND);
   ::sigaction(SIGABRT, &action, nullptr);

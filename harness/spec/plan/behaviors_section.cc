@@ -7,8 +7,8 @@
 namespace ordeal::harness {
 
 ValueType<ClientBehaviors> a_behavior_list() {
-  static constexpr bool ClientBehaviors::*flags[] = {&ClientBehaviors::retry, &ClientBehaviors::pipeline,
-                                                     &ClientBehaviors::abandon};
+  static constexpr bool ClientBehaviors::* flags[] = {&ClientBehaviors::retry, &ClientBehaviors::pipeline,
+                                                      &ClientBehaviors::abandon};
   static const auto indexes = a_list(a_choice("client behavior", {{"retry", 0}, {"pipeline", 1}, {"abandon", 2}}),
                                      "[retry, pipeline, abandon]", Items::any_number);
   const auto read = [](const Setting& setting) {

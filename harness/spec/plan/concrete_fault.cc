@@ -144,9 +144,7 @@ void describe_settings(Keys& keys, nemesis::Fault& fault, Notation notation, int
   };
   for_each_setting(fault, [&](const About& about, auto& value, const auto& initial) {
     keys.add(is_step ? about.name : about.in_schedule, value, ConcreteTypes{{about, nodes}, notation}.of(value),
-             about.help,
-             options(
-                 about, value == step_default(initial), requires { value.has_value(); }));
+             about.help, options(about, value == step_default(initial), requires { value.has_value(); }));
   });
   if (!keys.is_reading()) return;
   if (is_step) {

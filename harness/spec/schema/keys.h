@@ -153,9 +153,8 @@ ValueType<T> a_section(auto describe) {
     Keys::read(setting, Bound{describe, &value});
     return value;
   };
-  return {section_shape(Bound{describe, nullptr}), read, [describe](T value) {
-            return Keys::print_flow(Bound{describe, &value});
-          }};
+  return {section_shape(Bound{describe, nullptr}), read,
+          [describe](T value) { return Keys::print_flow(Bound{describe, &value}); }};
 }
 
 }  // namespace ordeal::harness

@@ -45,13 +45,7 @@ void describe_fault_targets(Keys& keys, Inject& inject, std::string_view kind) {
   }
   if (!links.from.empty()) inject.links = links;
   if (is_cut || is_directed || may_have_links || kind == nemesis::Membership::name) return;
-  const bool has_selector = std::visit(
-      [](const auto& fault) {
-        return requires {
-          fault.selector;
-        };
-      },
-      inject.fault);
+  const bool has_selector = std::visit([](const auto& fault) { return requires { fault.selector; }; }, inject.fault);
   keys.add("nodes", inject.nodes, a_name_list(),
            "Nodes to inject the fault into, or a target such as `target: leader`; for `transfer`, the new leader",
            {.needed = has_selector && !is_chosen, .shorthand = has_short_form(inject.fault) && !inject.is_stall});

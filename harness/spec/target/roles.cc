@@ -28,7 +28,7 @@ int cluster_size(const Target& target, int without_roles) {
   return nodes.empty() ? without_roles : static_cast<int>(nodes.size());
 }
 
-bool has_duty(const Target& target, const std::string& node, bool Role::*duty) {
+bool has_duty(const Target& target, const std::string& node, bool Role::* duty) {
   return target.roles.empty() ||
          std::ranges::any_of(target.roles, [&](const Role& role) { return role.*duty && role.runs_on(node); });
 }

@@ -67,7 +67,7 @@ bool tests_listed_group(const Target& target);
 int cluster_size(const Target& target, int without_roles);
 
 // Whether a role of the node has the duty, such as &Role::serves. Without roles, every node has all duties.
-bool has_duty(const Target& target, const std::string& node, bool Role::*duty);
+bool has_duty(const Target& target, const std::string& node, bool Role::* duty);
 bool is_supervised(const Target& target, const std::string& node);
 
 // The target with the command, files, environment and endpoint of this node. `ordeal` is the supervisor's executable.

@@ -143,9 +143,7 @@ std::string text_for(std::string_view format, const MemberVariables& member, con
 
 std::vector<std::string> texts_of(const NodeList& list, const NodeVariables& variables) {
   std::vector<std::string> texts, formats{std::string(list.format)};
-  if (list.splits_format)
-    boost::split(
-        formats, list.format, [](char c) { return c == ' '; }, boost::token_compress_on);
+  if (list.splits_format) boost::split(formats, list.format, [](char c) { return c == ' '; }, boost::token_compress_on);
   for (const MemberVariables& member : variables.cluster) {
     if (list.others_only && member.node == variables.node) continue;
     if (!list.role.empty() && std::ranges::count(variables.roles.at(list.role), member.node) == 0) continue;

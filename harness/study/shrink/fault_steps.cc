@@ -116,9 +116,8 @@ Script with_kills_for_power_failures(Script script) {
 }
 
 Script without_torn_writes(Script script) {
-  replace_faults<nemesis::PowerFailure>(script, [](const auto& old) {
-    return nemesis::PowerFailure{old.selector, nemesis::Torn::no};
-  });
+  replace_faults<nemesis::PowerFailure>(
+      script, [](const auto& old) { return nemesis::PowerFailure{old.selector, nemesis::Torn::no}; });
   return script;
 }
 

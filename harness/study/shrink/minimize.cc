@@ -231,7 +231,7 @@ class Search {
         bulk.concurrency = std::min(bulk.concurrency, bulk.count);
       });
     };
-    const auto reduce = [&](const std::string& change, std::uint64_t Bulk::*number, std::uint64_t least) {
+    const auto reduce = [&](const std::string& change, std::uint64_t Bulk::* number, std::uint64_t least) {
       edit(change, [&](Bulk& bulk) { bulk.*number = least; });
       while (edit(change, [&](Bulk& bulk) { bulk.*number = std::max(least, bulk.*number / 4); })) continue;
     };

@@ -15,8 +15,7 @@ TEST(Parallel, EveryJobIsDoneOnceHoweverManyThreadsThereAre) {
     for (const std::size_t jobs : {0U, 1U, 5U, 1000U}) {
       std::vector<std::atomic<int>> done(jobs);
       std::size_t ended = 0;
-      crew.run(
-          jobs, [&](std::size_t i) { ++done[i]; }, [&](std::size_t) { ++ended; });
+      crew.run(jobs, [&](std::size_t i) { ++done[i]; }, [&](std::size_t) { ++ended; });
       EXPECT_EQ(ended, jobs);
       for (const std::atomic<int>& times : done) EXPECT_EQ(times, 1);
     }

@@ -124,8 +124,8 @@ std::vector<std::byte> read_image(const ProcessMemory& memory, std::uint64_t add
 // A function to redirect. Its symbol exists with and without the prefix "__vdso_".
 struct Redirection {
   std::string_view name;
-  std::size_t entry;                             // offset in the routine
-  std::uint64_t ClockPage::*original = nullptr;  // where the routine finds the kernel's own function
+  std::size_t entry;                              // offset in the routine
+  std::uint64_t ClockPage::* original = nullptr;  // where the routine finds the kernel's own function
 };
 
 // Returns the address of the first page. The second is shared, so that a fork can never miss a change of the setting.

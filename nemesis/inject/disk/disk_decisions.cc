@@ -82,7 +82,7 @@ CallOutcome NodeDisk::State::refuse(const seccomp_data& call) {
 
 // Makes the log track a file within the folder. `path` may lie in /proc/.../fd.
 std::optional<UndoLog::Inode> NodeDisk::State::track(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   if (stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
   const UndoLog::Inode inode{status.st_dev, status.st_ino};
   if (log.tracks(inode)) return inode;
@@ -183,7 +183,7 @@ CallOutcome NodeDisk::State::decide_name(pid_t thread, const seccomp_data& call)
 
 // For a file or folder within the node's data folder; nullopt: it lies elsewhere.
 std::optional<DiskStep> NodeDisk::State::sync_of(const std::string& path, UndoLog::Sync sync) {
-  struct stat status {};
+  struct stat status{};
   if (stat(path.c_str(), &status) != 0) return std::nullopt;
   const UndoLog::Inode inode{status.st_dev, status.st_ino};
   if (!log.tracks(inode) && !real_path_within(path, log.folder())) return std::nullopt;
@@ -227,8 +227,8 @@ CallOutcome NodeDisk::State::decide_sync_all(pid_t thread, const seccomp_data& c
   DiskStep step{.kind = DiskStep::Kind::everything};
   step.file = os::Descriptor(open(log.folder().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (call.nr == __NR_syncfs) {
-    struct stat asked {};
-    struct stat ours {};
+    struct stat asked{};
+    struct stat ours{};
     if (stat(proc_descriptor(thread, descriptor_of(call)).c_str(), &asked) != 0) return {};
     if (fstat(step.file.get(), &ours) == 0 && asked.st_dev != ours.st_dev) return {};  // another file system
   }

@@ -25,7 +25,7 @@ std::optional<std::vector<MappedPart>> mapped_parts(pid_t thread, const seccomp_
       return std::nullopt;
     if (end <= from || begin >= to || inode == 0) continue;
     MappedPart part{.path = line.substr(static_cast<std::size_t>(path))};
-    struct stat status {};  // the file has no name, or the kernel writes its name differently
+    struct stat status{};  // the file has no name, or the kernel writes its name differently
     if (stat(part.path.c_str(), &status) != 0 || status.st_ino != inode) return std::nullopt;
     const std::uint64_t first = std::max<std::uint64_t>(begin, from);
     part.offset = offset + (first - begin);

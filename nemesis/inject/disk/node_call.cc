@@ -59,7 +59,7 @@ Extent extent_by_flags(const FileState& state, int flags_of_write) {
 
 // Limited to what the file really has, since callers ask for "all" by any large number.
 std::uint64_t left_of(pid_t thread, int source, std::uint64_t asked) {
-  struct stat status {};
+  struct stat status{};
   if (stat(proc_descriptor(thread, source).c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return asked;
   return std::min(asked, static_cast<std::uint64_t>(status.st_size));
 }

@@ -34,7 +34,7 @@ NodeDisk::~NodeDisk() {
 int NodeDisk::begin_life(CallListener::Handlers others) {
   state_->end_life();
   auto life = std::make_shared<NodeLife>();
-  struct statfs file_system {};
+  struct statfs file_system{};
   life->in_memory = statfs(state_->log.folder().c_str(), &file_system) == 0 && file_system.f_type == TMPFS_MAGIC;
   // The state owns the life until end_life() has stopped the listener.
   others.disk_call = [state = state_.get(), weak = std::weak_ptr(life)](const seccomp_notif& call) {

@@ -75,14 +75,14 @@ TEST_F(NodeDiskTest, ANodeThatSyncsByItsWritesOrByAioLosesNothingDurableAndAllTh
   };
   const std::string sector(512, '-');
   for (const Case& one :
-       {Case{"O_SYNC", [](int, const char*bytes, int at) { write_all(make("wal", O_SYNC), bytes, at); }},
-        Case{"O_DSYNC", [](int, const char*bytes, int at) { write_all(make("wal", O_DSYNC), bytes, at); }},
+       {Case{"O_SYNC", [](int, const char* bytes, int at) { write_all(make("wal", O_SYNC), bytes, at); }},
+        Case{"O_DSYNC", [](int, const char* bytes, int at) { write_all(make("wal", O_DSYNC), bytes, at); }},
         Case{"AIO, and a sync behind",
-             [](int plain, const char*bytes, int at) {
+             [](int plain, const char* bytes, int at) {
                if (submit(IOCB_CMD_PWRITE, plain, bytes, strlen(bytes), at) < 0) _exit(94);
                if (submit(IOCB_CMD_FDSYNC, plain) != 0) _exit(93);
              }},
-        Case{"AIO with O_DSYNC of each write", [](int plain, const char*bytes, int at) {
+        Case{"AIO with O_DSYNC of each write", [](int plain, const char* bytes, int at) {
                if (submit(IOCB_CMD_PWRITE, plain, bytes, strlen(bytes), at, RWF_DSYNC) < 0) _exit(92);
              }}}) {
     SCOPED_TRACE(one.name);

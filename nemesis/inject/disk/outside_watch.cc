@@ -69,7 +69,7 @@ void OutsideWatch::observe(pid_t thread, const seccomp_data& call) {
 }
 
 std::optional<OutsideWatch::Status> OutsideWatch::status_of(const std::string& path, int flags) {
-  struct statx found {};
+  struct statx found{};
   if (::statx(AT_FDCWD, path.c_str(), flags, STATX_BASIC_STATS | STATX_BTIME, &found) != 0) return std::nullopt;
   const auto since_1970 = [](const statx_timestamp& time) {
     return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);

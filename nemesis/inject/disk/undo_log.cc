@@ -33,7 +33,7 @@ constexpr std::uint64_t max_copied_bytes = 4 * MappedCopy::max_bytes;
 
 UndoLog::Inode parent_inode_of(const std::string& path) {
   const std::string parent = path.substr(0, path.rfind('/') + 1);
-  struct stat status {};
+  struct stat status{};
   return stat(parent.c_str(), &status) == 0 ? UndoLog::Inode{status.st_dev, status.st_ino} : UndoLog::Inode{};
 }
 
@@ -68,7 +68,7 @@ void UndoLog::track(const Inode& inode, int descriptor) {
 void UndoLog::make_room() {
   const auto is_idle = [](const auto& entry) {
     const File& file = entry.second;
-    struct stat status {};
+    struct stat status{};
     if ((file.copy || !file.dropped.empty()) && fstat(file.descriptor.get(), &status) == 0 && status.st_nlink > 0)
       return false;
     return file.writes.empty() && (file.grows_to == 0 || file.descriptor.size() >= file.grows_to);
@@ -185,7 +185,7 @@ void UndoLog::add_durable(File& file, std::uint64_t offset, std::uint64_t length
 }
 
 fs::path UndoLog::keep(const fs::path& path) {
-  struct stat status {};
+  struct stat status{};
   if (lstat(path.c_str(), &status) != 0 || S_ISDIR(status.st_mode)) return {};
   fs::path kept = stash_ / std::to_string(++stashed_);
   if (link(path.c_str(), kept.c_str()) == 0) return kept;
@@ -204,7 +204,7 @@ void UndoLog::before_create(const fs::path& path) {
 }
 
 void UndoLog::before_remove(const fs::path& path) {
-  struct stat status {};
+  struct stat status{};
   if (lstat(path.c_str(), &status) != 0) return;  // the call will fail
   const bool folder = S_ISDIR(status.st_mode);
   names_.push_back({.reported = next_++,

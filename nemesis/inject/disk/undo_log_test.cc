@@ -21,7 +21,7 @@ namespace {
 namespace fs = std::filesystem;
 
 UndoLog::Inode inode_of(const fs::path& path) {
-  struct stat status {};
+  struct stat status{};
   EXPECT_EQ(stat(path.c_str(), &status), 0);
   return {status.st_dev, status.st_ino};
 }
@@ -251,20 +251,16 @@ TEST(JournaledNames, AreSafeAsSoonAsASyncNeededTheJournalAfterThem) {
   };
   using Sync = UndoLog::Sync;
   for (const Case& one : {
-           Case{"strict", false, [&](auto&log, auto&file) { overwrite(log, file, 0, Sync::all); }, false},
-           Case{"fsync", true, [&](auto&log, auto&file) { overwrite(log, file, 0, Sync::all); }, true},
-           Case{"fdatasync in place", true, [&](auto&log, auto&file) { overwrite(log, file, 0, Sync::data); }, false},
-           Case{"fdatasync, a hole", true, [&](auto&log, auto&file) { overwrite(log, file, 2, Sync::data); }, true},
-           Case{"fdatasync, longer", true, [&](auto&log, auto&file) { overwrite(log, file, 3, Sync::data); }, true},
-           Case{"O_DSYNC in place", true, [](auto&log, auto&file) { log.before_durable_write(file, 0, 2, Sync::data); },
-                false},
-           Case{"O_DSYNC, longer", true, [](auto&log, auto&file) { log.before_durable_write(file, 3, 2, Sync::data); },
-                true},
-           Case{"an unknown file", true,
-                [](auto&log, auto&) {
-                  log.synced({0, 0}, log.mark(), Sync::data);
-                },
-                true},
+           Case{"strict", false, [&](auto& log, auto& file) { overwrite(log, file, 0, Sync::all); }, false},
+           Case{"fsync", true, [&](auto& log, auto& file) { overwrite(log, file, 0, Sync::all); }, true},
+           Case{"fdatasync in place", true, [&](auto& log, auto& file) { overwrite(log, file, 0, Sync::data); }, false},
+           Case{"fdatasync, a hole", true, [&](auto& log, auto& file) { overwrite(log, file, 2, Sync::data); }, true},
+           Case{"fdatasync, longer", true, [&](auto& log, auto& file) { overwrite(log, file, 3, Sync::data); }, true},
+           Case{"O_DSYNC in place", true,
+                [](auto& log, auto& file) { log.before_durable_write(file, 0, 2, Sync::data); }, false},
+           Case{"O_DSYNC, longer", true,
+                [](auto& log, auto& file) { log.before_durable_write(file, 3, 2, Sync::data); }, true},
+           Case{"an unknown file", true, [](auto& log, auto&) { log.synced({0, 0}, log.mark(), Sync::data); }, true},
        }) {
     SCOPED_TRACE(one.name);
     const fs::path data = root.path() / one.name;

@@ -97,9 +97,8 @@ void put_match(nlmsghdr* rule, const PacketMatch& match) {
 
 void put_verdict(nlmsghdr* rule, int verdict) {
   put_expression(rule, "immediate", {{NFTA_IMMEDIATE_DREG, NFT_REG_VERDICT}}, [&] {
-    os::nest(rule, NFTA_IMMEDIATE_DATA, [&] {
-      os::nest(rule, NFTA_DATA_VERDICT, [&] { put_numbers(rule, {{NFTA_VERDICT_CODE, verdict}}); });
-    });
+    os::nest(rule, NFTA_IMMEDIATE_DATA,
+             [&] { os::nest(rule, NFTA_DATA_VERDICT, [&] { put_numbers(rule, {{NFTA_VERDICT_CODE, verdict}}); }); });
   });
 }
 
@@ -148,9 +147,8 @@ class NftTable {
   void add_chain(const HookedChain& chain) {
     nlmsghdr* added = request(NFT_MSG_NEWCHAIN, NLM_F_CREATE);
     mnl_attr_put_strz(added, NFTA_CHAIN_NAME, chain.name);
-    os::nest(added, NFTA_CHAIN_HOOK, [&] {
-      put_numbers(added, {{NFTA_HOOK_HOOKNUM, chain.hook}, {NFTA_HOOK_PRIORITY, chain.priority}});
-    });
+    os::nest(added, NFTA_CHAIN_HOOK,
+             [&] { put_numbers(added, {{NFTA_HOOK_HOOKNUM, chain.hook}, {NFTA_HOOK_PRIORITY, chain.priority}}); });
   }
 
   const char* table_;

@@ -87,9 +87,7 @@ struct PacketsSpec {  // every kind is equally likely with every choice of links
     settings.same({.name = "scope", .help = "Traffic to affect"}, &PacketsSpec::scope, &Packets::scope);
     // Entry and fault have the same settings.
     const auto same = [&](const About& about, auto setting) {
-      const auto of = [setting](auto& one) -> auto& {
-        return one.settings.*setting;
-      };
+      const auto of = [setting](auto& one) -> auto& { return one.settings.*setting; };
       settings.same(about, of, of);
     };
     same({.name = "delay", .help = "Added latency, for the kinds delay and reorder"}, &PacketSettings::delay);

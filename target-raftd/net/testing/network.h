@@ -51,10 +51,7 @@ class Network {
                   replies[id].push_back(std::move(reply));
                 },
             .on_met = [this, id](const std::set<raft::NodeId>& all) { met[id] = all; },
-            .on_lost_folder =
-                [this, id](raft::NodeId by, std::uint64_t of) {
-                  lost_folder[id] = {by, of};
-                }});
+            .on_lost_folder = [this, id](raft::NodeId by, std::uint64_t of) { lost_folder[id] = {by, of}; }});
   }
 
   void start_all() {

@@ -23,8 +23,7 @@ raft::Configuration bootstrap_of(const Options& options) {
 
 // Replaces what cannot be printed, because commands are opaque bytes.
 std::string printable(std::string line) {
-  std::ranges::replace_if(
-      line, [](char c) { return c < ' ' || c > '~'; }, '.');
+  std::ranges::replace_if(line, [](char c) { return c < ' ' || c > '~'; }, '.');
   return line;
 }
 

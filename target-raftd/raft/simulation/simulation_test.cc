@@ -33,7 +33,7 @@ constexpr std::uint64_t seeds_per_range = 1000;  // raftd-sim can run far more, 
 // About a quarter of what a thousand seeds once showed. If the simulation tests less some day, this fails.
 struct Floor {
   const char* name;
-  std::uint64_t Statistics::*field;
+  std::uint64_t Statistics::* field;
   std::uint64_t per_thousand_seeds;
 };
 constexpr Floor floors[] = {

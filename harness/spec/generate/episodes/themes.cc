@@ -11,9 +11,9 @@ using namespace std::chrono_literals;
 
 void Generator::themed_episode(Theme::Kind kind) {
   using G = Generator;
-  constexpr void (G::*by_kind[])(){&G::alternating_majorities, &G::restart_voters,       &G::delayed_votes,
-                                   &G::competing_candidates,   &G::disruptive_candidate, &G::lagging_leader,
-                                   &G::reordered_messages,     &G::failed_transfer};
+  constexpr void (G::* by_kind[])(){&G::alternating_majorities, &G::restart_voters,       &G::delayed_votes,
+                                    &G::competing_candidates,   &G::disruptive_candidate, &G::lagging_leader,
+                                    &G::reordered_messages,     &G::failed_transfer};
   switch_load(false);
   random_.shuffle(voters_);
   (this->*by_kind[static_cast<std::size_t>(kind)])();
