@@ -1,6 +1,7 @@
 #include "checker/groups/group_availability.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

@@ -1,6 +1,7 @@
 #include "checker/transactions/transaction_check.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>

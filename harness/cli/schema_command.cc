@@ -1,6 +1,7 @@
 // `ordeal schema KIND`: prints the JSON Schema of a kind of YAML file.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>

@@ -1,6 +1,7 @@
 #include "harness/cluster/groups/group_watch.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>

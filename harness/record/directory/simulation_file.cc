@@ -105,7 +105,7 @@ std::string to_json(const SimulationRecord& record) {
 }
 
 SimulationRecord read_simulation(const fs::path& file) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const auto record = boost::json::try_value_to<SimulationRecord>(boost::json::parse(read_file(file), error));
   if (record) return *record;
   throw ConfigError(fmt::format("{}: the file is damaged: {}; repeat the run with the command in its report",

@@ -1,6 +1,7 @@
 #include "harness/report/html/group_table.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <span>
 

@@ -1,6 +1,7 @@
 #include "harness/report/html/witness_timeline.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

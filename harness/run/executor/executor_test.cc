@@ -1,5 +1,6 @@
 #include "harness/run/executor/executor.h"
 
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

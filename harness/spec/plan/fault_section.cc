@@ -1,6 +1,7 @@
 // An entry of a plan's nemesis.faults, derived from the description of its kind.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

@@ -1,6 +1,7 @@
 #include "harness/spec/schema/aliases.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <span>
 

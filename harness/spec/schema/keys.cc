@@ -1,6 +1,7 @@
 #include "harness/spec/schema/keys.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cassert>
@@ -130,6 +131,10 @@ std::string yaml_block(const YamlEntries& lines, std::string_view prefix) {
 }
 
 // The readers ignore quotes, so the schemas accept 3 as a string and "3" as an integer.
+
+ValueType<std::string> a_string() {
+  return a_string([](const Setting& setting) { return text_of(setting); });
+}
 
 ValueType<std::string> a_string(std::function<std::string(const Setting&)> read) {
   return {Shape(Shape::Kind::scalar, "string", R"("type":["string","number","boolean"])"), std::move(read),

@@ -1,6 +1,7 @@
 // Parses and prints a scenario file: its top-level keys and its lists of steps.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>

@@ -1,6 +1,7 @@
 // The requests with which a target file probes and sets up a node, and the types that they share with other keys.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <re2/re2.h>
 
 #include <algorithm>

@@ -125,7 +125,7 @@ std::string to_json(const Causality& causality) {
 }
 
 Causality causality_from_json(std::string_view json) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   auto causality = boost::json::try_value_to<Causality>(boost::json::parse(json, error));
   if (!causality) return {};
   std::erase_if(causality->curve, [](const CurvePoint& point) { return point.rate.runs <= 0 || point.time_ns < 0; });

@@ -93,7 +93,7 @@ std::string to_json(const Experiments& experiments) {
 }
 
 Experiments experiments_from_json(std::string_view json, const std::string& file) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const auto experiments = boost::json::try_value_to<Experiments>(boost::json::parse(json, error));
   if (experiments) return *experiments;
   throw ConfigError(fmt::format("{}: cannot read the experiments: {}; remove the file, or run `ordeal explain RUN`",

@@ -1,6 +1,7 @@
 #include "harness/verdict/diagnosis/failing_group.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
