@@ -12,15 +12,15 @@ using checker::EventType;
 using checker::List;
 using checker::Nil;
 
-checker::Finding finding_on(Mistake mistake) {
+checker::Finding causal_reverse_finding(Mistake mistake) {
   checker::CausalReverseCheck check;
   play_transactions(*CausalReverseSpec{}.generator(7), mistake, check);
   return check.finding({});
 }
 
 TEST(CausalReverseWorkload, FindsAWriteThatWasSeenWithoutAnEarlierOne) {
-  EXPECT_EQ(finding_on(Mistake::none).verdict, checker::Verdict::valid);
-  const checker::Finding reversed = finding_on(Mistake::misses_last_but_one);
+  EXPECT_EQ(causal_reverse_finding(Mistake::none).verdict, checker::Verdict::valid);
+  const checker::Finding reversed = causal_reverse_finding(Mistake::misses_last_but_one);
   EXPECT_EQ(reversed.verdict, checker::Verdict::invalid);
   EXPECT_THAT(reversed.summary, testing::HasSubstr("causal reverse: a read returned"));
 }

@@ -14,16 +14,16 @@ using checker::List;
 using checker::Nil;
 using checker::Value;
 
-checker::Verdict verdict_on(Mistake mistake) {
+checker::Verdict list_append_verdict(Mistake mistake) {
   checker::TransactionCheck check;
   play_transactions(*ListAppendSpec{.keys = 3}.generator(7), mistake, check);
   return check.finding({}).verdict;
 }
 
 TEST(ListAppendWorkload, FindsTransactionsByHalfAndLostAppends) {
-  EXPECT_EQ(verdict_on(Mistake::none), checker::Verdict::valid);
-  EXPECT_EQ(verdict_on(Mistake::sets_half), checker::Verdict::invalid);
-  EXPECT_EQ(verdict_on(Mistake::ignores_change), checker::Verdict::invalid);
+  EXPECT_EQ(list_append_verdict(Mistake::none), checker::Verdict::valid);
+  EXPECT_EQ(list_append_verdict(Mistake::sets_half), checker::Verdict::invalid);
+  EXPECT_EQ(list_append_verdict(Mistake::ignores_change), checker::Verdict::invalid);
 }
 
 TEST(ListAppendWorkload, ReadsAllListsAndSetsThemIfNoneHasChanged) {

@@ -51,25 +51,25 @@ TEST(LockWorkload, IsMadeOfReadsAndCompareAndSet) {
   for (const Case& c : cases) EXPECT_EQ(text(c.operation.steps(c.operation, c.answers)), c.next);
 }
 
-checker::Finding finding_on(Fault fault, const LockSpec& spec, std::uint64_t seed) {
+checker::Finding lock_finding(Fault fault, const LockSpec& spec, std::uint64_t seed) {
   return judged(checker::LockCheck(), played(*spec.generator(seed), fault, seed));
 }
 
 TEST(LockWorkload, IsValidOnACorrectTargetAndNotOnOneThatForgets) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const checker::Finding finding = finding_on(Fault::none, LockSpec{.keys = 3}, seed);
+    const checker::Finding finding = lock_finding(Fault::none, LockSpec{.keys = 3}, seed);
     EXPECT_EQ(finding.verdict, checker::Verdict::valid) << finding.summary;
     EXPECT_THAT(finding.summary, HasSubstr("one holder at a time"));
-    EXPECT_EQ(finding_on(Fault::forgets, LockSpec{.keys = 3}, seed).verdict, checker::Verdict::invalid) << seed;
+    EXPECT_EQ(lock_finding(Fault::forgets, LockSpec{.keys = 3}, seed).verdict, checker::Verdict::invalid) << seed;
   }
 }
 
 TEST(LockWorkload, ReplacesSlowHoldersWhereThereAreLeases) {
   const LockSpec spec{.keys = 3, .lease = 20};
-  const checker::Finding finding = finding_on(Fault::none, spec, 1);
+  const checker::Finding finding = lock_finding(Fault::none, spec, 1);
   EXPECT_EQ(finding.verdict, checker::Verdict::valid) << finding.summary;
   EXPECT_THAT(finding.summary, HasSubstr("took over an expired lease"));
-  EXPECT_EQ(finding_on(Fault::forgets, spec, 1).verdict, checker::Verdict::invalid);
+  EXPECT_EQ(lock_finding(Fault::forgets, spec, 1).verdict, checker::Verdict::invalid);
 }
 
 TEST(LockWorkload, LeavesALockThatIsNeverReleased) {

@@ -13,15 +13,15 @@ namespace {
 using checker::List;
 using checker::Value;
 
-checker::Finding finding_on(Mistake mistake) {
+checker::Finding long_fork_finding(Mistake mistake) {
   const std::unique_ptr<checker::ObjectCheck> check = checker::judge_named("long-fork")->event_check();
   play_transactions(*LongForkSpec{}.generator(7), mistake, *check);
   return check->finding({});
 }
 
 TEST(LongForkWorkload, FindsTwoWritesThatWereSeenInDifferentOrders) {
-  EXPECT_EQ(finding_on(Mistake::none).verdict, checker::Verdict::valid);
-  const checker::Finding forked = finding_on(Mistake::misses_last_but_one);
+  EXPECT_EQ(long_fork_finding(Mistake::none).verdict, checker::Verdict::valid);
+  const checker::Finding forked = long_fork_finding(Mistake::misses_last_but_one);
   EXPECT_EQ(forked.verdict, checker::Verdict::invalid);
   EXPECT_THAT(forked.summary, testing::HasSubstr("long fork"));
 }

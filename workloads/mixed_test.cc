@@ -20,7 +20,7 @@ checker::Event event_of(const Operation& operation, checker::Process process = 1
 }
 
 // The functions that are judged by each check.
-std::map<std::string, std::set<std::string>> judged(Generator& generator, bool answered) {
+std::map<std::string, std::set<std::string>> mixed_result(Generator& generator, bool answered) {
   std::map<std::string, std::set<std::string>> functions;
   for (int i = 0; i < 5000; ++i) {
     const Operation operation = generator.next(i % 10);
@@ -32,7 +32,7 @@ std::map<std::string, std::set<std::string>> judged(Generator& generator, bool a
 
 TEST(Mixed, JudgesRegistersAndCountersEachForItself) {
   const std::unique_ptr<Generator> generator = MixedSpec().generator(1);
-  const auto functions = judged(*generator, true);
+  const auto functions = mixed_result(*generator, true);
   EXPECT_EQ(functions.size(), 2U);
   EXPECT_EQ(functions.at("linearizable"), (std::set<std::string>{"cas", "read", "write"}));
   EXPECT_EQ(functions.at("counter"), (std::set<std::string>{"increment", "read"}));
@@ -57,7 +57,7 @@ TEST(Mixed, CanHaveMostOtherWorkloads) {
   EXPECT_THAT(spec.checks(),
               ElementsAre("set", "queue", "lock", "txn", "bank", "long-fork", "causal-reverse", "monotonic"));
   EXPECT_THAT(spec.requests(), Contains("cas-all"));
-  const auto functions = judged(*spec.generator(1), false);
+  const auto functions = mixed_result(*spec.generator(1), false);
   EXPECT_EQ(functions.size(), 8U);
   EXPECT_EQ(functions.at("bank"), (std::set<std::string>{"read", "transfer"}));
   EXPECT_EQ(functions.at("txn"), (std::set<std::string>{"txn"}));

@@ -14,16 +14,16 @@ using checker::List;
 using checker::Nil;
 using checker::Value;
 
-checker::Finding finding_on(Mistake mistake) {
+checker::Finding monotonic_finding(Mistake mistake) {
   checker::MonotonicCheck check;
   play_transactions(*MonotonicSpec{.keys = 1}.generator(7), mistake, check);
   return check.finding({});
 }
 
 TEST(MonotonicWorkload, FindsNumbersThatFallOrAreGivenTwice) {
-  EXPECT_EQ(finding_on(Mistake::none).verdict, checker::Verdict::valid);
-  EXPECT_EQ(finding_on(Mistake::ignores_change).verdict, checker::Verdict::invalid);
-  EXPECT_EQ(finding_on(Mistake::misses_last_but_one).verdict, checker::Verdict::invalid);
+  EXPECT_EQ(monotonic_finding(Mistake::none).verdict, checker::Verdict::valid);
+  EXPECT_EQ(monotonic_finding(Mistake::ignores_change).verdict, checker::Verdict::invalid);
+  EXPECT_EQ(monotonic_finding(Mistake::misses_last_but_one).verdict, checker::Verdict::invalid);
 }
 
 TEST(MonotonicWorkload, TakesTheNextNumberOnlyIfNoTableHasChanged) {

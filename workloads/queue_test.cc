@@ -50,17 +50,17 @@ TEST(QueueWorkload, ChangesAQueueByCompareAndSetUntilItIsKnownWhatBecameOfIt) {
     EXPECT_EQ(text(operation.steps(operation, answers)), expected);
 }
 
-checker::Finding finding_on(Fault fault, std::uint64_t seed) {
+checker::Finding queue_finding(Fault fault, std::uint64_t seed) {
   const checker::History history = played(*QueueSpec{.keys = 2}.generator(seed), fault, seed);
   return judged(checker::QueueCheck(), history);
 }
 
 TEST(QueueWorkload, FindsATargetThatForgetsAndOneThatAppliesAChangeAgain) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const checker::Finding correct = finding_on(Fault::none, seed);
+    const checker::Finding correct = queue_finding(Fault::none, seed);
     EXPECT_EQ(correct.verdict, checker::Verdict::valid) << correct.summary;
-    EXPECT_EQ(finding_on(Fault::forgets, seed).verdict, checker::Verdict::invalid) << seed;
-    EXPECT_EQ(finding_on(Fault::applies_again, seed).verdict, checker::Verdict::invalid) << seed;
+    EXPECT_EQ(queue_finding(Fault::forgets, seed).verdict, checker::Verdict::invalid) << seed;
+    EXPECT_EQ(queue_finding(Fault::applies_again, seed).verdict, checker::Verdict::invalid) << seed;
   }
 }
 

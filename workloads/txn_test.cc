@@ -40,7 +40,7 @@ class Store {
   std::map<std::string, Value> values_;
 };
 
-checker::Finding finding_on(Store store) {
+checker::Finding txn_finding(Store store) {
   const auto generator = TxnSpec{.keys = 3}.generator(7);
   checker::TransactionCheck check;
   std::uint64_t index = 0;
@@ -59,8 +59,8 @@ checker::Finding finding_on(Store store) {
 }
 
 TEST(TxnWorkload, FindsATransactionThatTookEffectByHalf) {
-  EXPECT_EQ(finding_on(Store(false)).verdict, checker::Verdict::valid);
-  EXPECT_EQ(finding_on(Store(true)).verdict, checker::Verdict::invalid);
+  EXPECT_EQ(txn_finding(Store(false)).verdict, checker::Verdict::valid);
+  EXPECT_EQ(txn_finding(Store(true)).verdict, checker::Verdict::invalid);
 }
 
 TEST(TxnWorkload, ReadsASingleRegisterAsATransaction) {

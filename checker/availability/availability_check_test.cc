@@ -115,7 +115,7 @@ const Map nobody_hears_a_majority{{"n1", List{"n3", "n4", "n5"}},
                                   {"n4", List{"n1", "n2", "n3"}},
                                   {"n5", List{"n1", "n2", "n3"}}};
 
-struct Case {
+struct AvailabilityCase {
   std::string about;
   Finding finding;
   std::string breach;                  // a part of the sentence about the breach; empty: there is none
@@ -136,7 +136,7 @@ TEST(AvailabilityOfAKey, IsMissedIfItAloneFailsForLongerThanTheBoundOnAHealthyCl
 }
 
 TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
-  const std::vector<Case> cases{
+  const std::vector<AvailabilityCase> cases{
       {"a quiet cluster", Story().writes(0, 30).ends(30), ""},
       {"nothing succeeds though all is well", Story().writes(0, 5).timeouts(5, 20).ends(20), "from 5.000 s to"},
       {"all clients hang at a leader that is paused",
@@ -287,7 +287,7 @@ TEST(Availability, WritesAreDemandedWhileAConnectedMajorityLastsAndOnlyThen) {
       {"nobody wanted to write", Story().writes(0, 5).reads(5, 60).ends(60), ""},
       {"after the load nothing is demanded", Story().writes(0, 5).ends(5), ""},
   };
-  for (const Case& one : cases) {
+  for (const AvailabilityCase& one : cases) {
     SCOPED_TRACE(one.about);
     EXPECT_EQ(one.finding.verdict, one.breach.empty() ? one.otherwise : Verdict::unavailable) << one.finding.summary;
     EXPECT_THAT(one.finding.summary, HasSubstr(one.breach));

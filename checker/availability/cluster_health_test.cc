@@ -7,26 +7,26 @@
 namespace ordeal::checker {
 namespace {
 
-Event of_nemesis(const std::string& f, Map value) {
+Event nemesis_event(const std::string& f, Map value) {
   return {.process = nemesis_process, .type = EventType::info, .f = f, .value = std::move(value)};
 }
 
 Event fault(const std::string& kind, std::int64_t id, const std::string& phase, Map more) {
   Map value{{"id", id}, {"phase", phase}, {"fault", kind}};
   value.insert(value.end(), more.begin(), more.end());
-  return of_nemesis(kind, std::move(value));
+  return nemesis_event(kind, std::move(value));
 }
 
-const Event n2_answers = of_nemesis(status_observation, {{"node", "n2"}, {"life", 1}});
+const Event n2_answers = nemesis_event(status_observation, {{"node", "n2"}, {"life", 1}});
 
-struct Case {
+struct HealthCase {
   std::string about;
   History reported;
   std::optional<Epoch> since;  // since when a majority of three nodes has been healthy; nullopt: there is none
 };
 
-void expect(const std::vector<Case>& cases) {
-  for (const Case& one : cases) {
+void expect(const std::vector<HealthCase>& cases) {
+  for (const HealthCase& one : cases) {
     SCOPED_TRACE(one.about);
     ClusterHealth health({"n1", "n2", "n3"});
     for (const Event& event : one.reported) health.observe(event);
@@ -64,16 +64,16 @@ TEST(ClusterHealth, IsWhatTheEventsSayOfWhomTheyAffect) {
       {"but not one that is still loading",
        {fault("damage", 1, "injected", two),
         fault("damage", 1, "healed", {{"affects", Map{{"doubtful", List{"n1", "n2"}}}}}),
-        of_nemesis(status_observation, {{"node", "n2"}, {"life", 1}, {"term", 0}})},
+        nemesis_event(status_observation, {{"node", "n2"}, {"life", 1}, {"term", 0}})},
        {}},
       {"two ended by themselves",
-       {of_nemesis("exit", {{"node", "n1"}, {"expected", false}}),
-        of_nemesis("exit", {{"node", "n2"}, {"expected", false}})},
+       {nemesis_event("exit", {{"node", "n1"}, {"expected", false}}),
+        nemesis_event("exit", {{"node", "n2"}, {"expected", false}})},
        {}},
       {"all were restarted",
-       {of_nemesis("exit", {{"node", "n1"}, {"expected", true}}),
-        of_nemesis("exit", {{"node", "n2"}, {"expected", true}}),
-        of_nemesis("exit", {{"node", "n3"}, {"expected", true}})},
+       {nemesis_event("exit", {{"node", "n1"}, {"expected", true}}),
+        nemesis_event("exit", {{"node", "n2"}, {"expected", true}}),
+        nemesis_event("exit", {{"node", "n3"}, {"expected", true}})},
        2},
   });
 }

@@ -27,7 +27,7 @@ Value answered_twice(Value first, Value second) {
   return map;
 }
 
-struct Case {
+struct CounterCase {
   std::string about;
   std::vector<Line> lines;
   Verdict verdict;
@@ -36,7 +36,7 @@ struct Case {
 };
 
 TEST(CounterCheck, EveryIncrementCountsExactlyOnce) {
-  const std::vector<Case> cases{
+  const std::vector<CounterCase> cases{
       {"nothing happened", {}, Verdict::not_exercised, "no increment was acknowledged"},
       {"an absent counter is 0", {{0, call, "read", {}}, {0, ok, "read", {}}}, Verdict::not_exercised, "no increment"},
       {"one, two, and a read of two",
@@ -144,7 +144,7 @@ TEST(CounterCheck, EveryIncrementCountsExactlyOnce) {
        Verdict::invalid,
        "a read returned 0, but the counter had already reached 1"},
   };
-  for (const Case& c : cases) {
+  for (const CounterCase& c : cases) {
     SCOPED_TRACE(c.about);
     const auto check = counter_check();
     expect_finding(judged(*check, history_of("c", c.lines)), c.verdict, c.summary);
@@ -152,7 +152,7 @@ TEST(CounterCheck, EveryIncrementCountsExactlyOnce) {
   }
 }
 
-History random_history(std::mt19937_64& engine) {
+History random_counter_history(std::mt19937_64& engine) {
   std::vector<Line> lines;
   std::vector<std::optional<Line>> open(4);
   std::int64_t counter = 0;
@@ -179,7 +179,7 @@ TEST(CounterCheck, PassesExactlyWhatIsLinearizable) {
   int broken = 0;
   const int rounds = small_histories(30'000);
   for (int round = 0; round < rounds; ++round) {
-    const History history = random_history(engine);
+    const History history = random_counter_history(engine);
     const bool expected = !CounterTwin(history).explains();
     broken += expected ? 1 : 0;
     const Finding finding = judged(*counter_check(), history);

@@ -22,11 +22,11 @@ namespace {
 
 using testing::HasSubstr;
 
-Finding judged(const std::string& text, CounterPromise promise = CounterPromise::linearizable) {
+Finding counter_result(const std::string& text, CounterPromise promise = CounterPromise::linearizable) {
   return judged(*counter_judge(promise), history_of(text));
 }
 
-struct Case {
+struct CounterJudgeCase {
   std::string history;
   Verdict verdict, eventual;
   std::string said;  // a part of the summary or of the witness
@@ -45,7 +45,7 @@ TEST(CounterJudge, HoldsTheAnswersOfIncrementsAgainstTheInitialValueThatItWasTol
 }
 
 TEST(CounterJudge, HoldsReadsAgainstTheAddsThatSayNothing) {
-  const std::vector<Case> cases = {
+  const std::vector<CounterJudgeCase> cases = {
       {"", Verdict::not_exercised, Verdict::not_exercised, "no add was acknowledged"},
       {"0 invoke add 1; 0 ok add 1", Verdict::not_exercised, Verdict::not_exercised, "the counter was never read"},
       {"0 invoke add 1; 0 ok add 1; 0 invoke read; 0 ok read 1", Verdict::valid, Verdict::valid,
@@ -86,21 +86,21 @@ TEST(CounterJudge, HoldsReadsAgainstTheAddsThatSayNothing) {
       {"0 invoke read; 0 ok read 100; 0 invoke add 1; 0 ok add 1; 0 invoke read; 0 ok read 101", Verdict::valid,
        Verdict::valid, "matched"},  // it began with 100
   };
-  for (const Case& c : cases) {
+  for (const CounterJudgeCase& c : cases) {
     SCOPED_TRACE(c.history);
     if (c.verdict == Verdict::unknown) {
-      EXPECT_THROW(judged(c.history), MalformedHistory);
+      EXPECT_THROW(counter_result(c.history), MalformedHistory);
       continue;
     }
-    const Finding finding = judged(c.history);
+    const Finding finding = counter_result(c.history);
     EXPECT_EQ(finding.verdict, c.verdict) << finding.summary;
     EXPECT_THAT(finding.summary + (finding.witness ? finding.witness->explanation : ""), HasSubstr(c.said));
-    EXPECT_EQ(judged(c.history, CounterPromise::eventual).verdict, c.eventual);
+    EXPECT_EQ(counter_result(c.history, CounterPromise::eventual).verdict, c.eventual);
   }
 }
 
 // A read gets the value of some moment, or one close to it.
-History random_history(std::mt19937_64& random, std::int64_t sizes) {
+History random_adds_and_reads(std::mt19937_64& random, std::int64_t sizes) {
   History history;
   std::vector<std::optional<Event>> open(4);
   std::int64_t counter = 0;
@@ -138,7 +138,7 @@ TEST(AddsAndReads, OfOneSizePassExactlyWhatIsLinearizable) {
   int broken = 0;
   const int rounds = small_histories(40'000);
   for (int round = 0; round < rounds; ++round) {
-    const History history = random_history(random, 1);
+    const History history = random_adds_and_reads(random, 1);
     const bool holds = CounterTwin(history).explains();
     broken += holds ? 0 : 1;
     const auto judge = counter_judge(CounterPromise::linearizable);
@@ -154,7 +154,7 @@ TEST(AddsAndReads, OfManySizesNeverAccuseWhatIsLinearizable) {
   std::mt19937_64 random(6);
   int found = 0, missed = 0;
   for (int round = 0; round < small_histories(20'000); ++round) {
-    const History history = random_history(random, 3);
+    const History history = random_adds_and_reads(random, 3);
     const bool holds = CounterTwin(history).explains();
     const auto judge = counter_judge(CounterPromise::linearizable);
     judge->begin_with(0);

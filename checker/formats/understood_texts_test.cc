@@ -49,29 +49,29 @@ Understood understood(const std::string& text, Keyed keyed = Keyed::automatic) {
   return out;
 }
 
-std::vector<std::string> events_of(const std::string& text, Keyed keyed = Keyed::automatic) {
+std::vector<std::string> events_of_text(const std::string& text, Keyed keyed = Keyed::automatic) {
   return understood(text, keyed).events;
 }
 
 std::string refusal_of(const std::string& text) {
   try {
-    return fmt::format("understood: {}", fmt::join(events_of(text), "; "));
+    return fmt::format("understood: {}", fmt::join(events_of_text(text), "; "));
   } catch (const FormatError& error) {
     return error.what();
   }
 }
 
-struct Case {
+struct TextCase {
   std::string what, text;
   std::vector<std::string> events;
 };
 
-void expect_understood(const std::vector<Case>& cases) {
-  for (const Case& c : cases) {
+void expect_understood(const std::vector<TextCase>& cases) {
+  for (const TextCase& c : cases) {
     SCOPED_TRACE(c.what);
     EXPECT_THAT(refusal_of(c.text), HasSubstr("understood")) << c.text;
     if (refusal_of(c.text).starts_with("understood")) {
-      EXPECT_EQ(events_of(c.text), c.events);
+      EXPECT_EQ(events_of_text(c.text), c.events);
     }
   }
 }
@@ -295,7 +295,7 @@ TEST(KeyedValues, AreToldByReadsThatAreCalledWithAKey) {
               ElementsAre("0 invoke write 7=1", "0 ok write 7=1", "1 invoke cas b=[1, 2]", "1 ok cas b=[1, 2]",
                           "0 invoke cas 7=[1, 3]", "0 fail cas 7=[1, 3]", "nemesis info start [1, 2]",
                           "0 invoke read 7=nil", "0 ok read 7=[7, 1]", "0 invoke read 7=nil", "0 info read 7=nil"));
-  EXPECT_THAT(events_of(keyed, Keyed::no)[0], "0 invoke write [7, 1]");
+  EXPECT_THAT(events_of_text(keyed, Keyed::no)[0], "0 invoke write [7, 1]");
 }
 
 TEST(KeyedValues, AreNoPairsThatARegisterHolds) {
@@ -309,7 +309,7 @@ TEST(KeyedValues, AreNoPairsThatARegisterHolds) {
        }) {
     EXPECT_EQ(understood(text).format, "EDN") << text;
   }
-  EXPECT_THAT(events_of("{:process 0, :type :invoke, :f :write, :value [7 1]}\n", Keyed::tuples),
+  EXPECT_THAT(events_of_text("{:process 0, :type :invoke, :f :write, :value [7 1]}\n", Keyed::tuples),
               ElementsAre("0 invoke write 7=1"));
 }
 
@@ -324,13 +324,13 @@ TEST(KeyedValues, MayHoldVersionsThatNoModelKnows) {
   EXPECT_EQ(keyed.format, "EDN with keys and versions in its values, [key [version value]]");
   EXPECT_THAT(keyed.events, ElementsAre("0 invoke write 7=4", "0 ok write 7=4", "0 invoke cas 7=[4, 5]",
                                         "0 ok cas 7=[4, 5]", "0 invoke read 7=nil", "0 ok read 7=5"));
-  EXPECT_THAT(events_of("{:process 0, :type :invoke, :f :read, :value [nil nil]}\n"
-                        "{:process 0, :type :ok, :f :read, :value [3 4]}\n"),
+  EXPECT_THAT(events_of_text("{:process 0, :type :invoke, :f :read, :value [nil nil]}\n"
+                             "{:process 0, :type :ok, :f :read, :value [3 4]}\n"),
               ElementsAre("0 invoke read nil", "0 ok read 4"));
 }
 
 TEST(KeyedValues, AreReadInPiecesToo) {
-  std::string lines, written;
+  std::string lines;
   for (int i = 0; i < 20'000; ++i) {
     const std::string process = std::to_string(i % 5), key = std::to_string(i % 13), value = std::to_string(i);
     const bool reads = i % 3 == 0;
@@ -355,7 +355,7 @@ TEST(KeyedValues, AreReadInPiecesToo) {
 TEST(KeyedValues, NameTheCallThatHasNoKey) {
   EXPECT_THAT(
       [] {
-        return events_of(
+        return events_of_text(
             "{:process 0, :type :invoke, :f :write, :value [7 1]}\n{:process 1, :type :invoke, :f :read, :value 5}\n",
             Keyed::tuples);
       },

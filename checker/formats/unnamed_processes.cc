@@ -25,9 +25,9 @@ bool fills_in(const Value& called, const Value& answer) {
       fmt::format("{}: event {}: found {}; expected a process number in every event", file_name, event.index, found));
 }
 
-class OpenCalls {
+class UnnamedCalls {
  public:
-  explicit OpenCalls(const std::string& file_name) : file_name_(file_name) {}
+  explicit UnnamedCalls(const std::string& file_name) : file_name_(file_name) {}
 
   void call(Event& event) {
     if (free_.empty()) free_.insert(next_++);
@@ -77,7 +77,7 @@ void name_processes(History& events, const std::string& file_name) {
     }
     return;
   }
-  OpenCalls calls(file_name);
+  UnnamedCalls calls(file_name);
   for (Event& event : events) {
     if (!is_unnamed(event)) continue;
     event.type == EventType::invoke ? calls.call(event) : calls.answer(event);

@@ -11,7 +11,7 @@ namespace ordeal::checker {
 namespace {
 
 using Answer = FuzzedAnswer::Answer;
-constexpr std::uint64_t plenty = 1'000'000;
+constexpr std::uint64_t witness_budget = 1'000'000;
 
 // A history in full, as witnesses are made from it. It cannot be copied or moved, because its parts point at each
 // other.
@@ -41,7 +41,7 @@ FuzzedAnswer by_partial_store(FuzzedHistory& history) {
   FullHistory full(history);
   PartialStore store(full.key);
   std::vector<PreparedOperation> operations = full.key.prepared;
-  if (second_opinion(store.problem(operations), plenty) != false) return {};
+  if (second_opinion(store.problem(operations), witness_budget) != false) return {};
   return {.answer = Answer::invalid};
 }
 
@@ -53,7 +53,7 @@ FuzzedAnswer by_seen_appends(FuzzedHistory& history) {
   std::vector<std::uint32_t> given(operations.size());
   std::iota(given.begin(), given.end(), 0U);
   leave_out_unseen_appends(full.key, full.key.initial, operations, given);
-  const std::optional<bool> linearizable = second_opinion(full.key.problem(operations), plenty);
+  const std::optional<bool> linearizable = second_opinion(full.key.problem(operations), witness_budget);
   if (!linearizable) return {};
   return {.answer = *linearizable ? Answer::valid : Answer::invalid};
 }

@@ -25,7 +25,7 @@ struct Judged {
 
 constexpr Judged valid{Verdict::valid, 0};
 
-Judged judged(const History& history, const LinearizableOptions& options = {}) {
+Judged metamorphic_result(const History& history, const LinearizableOptions& options = {}) {
   const Finding finding = check_linearizable(history, options).finding;
   return {finding.verdict, finding.witness ? finding.witness->completion.index : 0};
 }
@@ -126,15 +126,15 @@ TEST_P(ValidHistories, StayValidWhateverIsTakenBack) {
   std::mt19937_64 random(5);
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     History history = generated(GetParam(), seed);
-    ASSERT_EQ(judged(history), valid);
+    ASSERT_EQ(metamorphic_result(history), valid);
     std::string done;
     for (int i = 0; i < 12; ++i) {
       const Change& change = changes[draw(random, std::size(changes))];
       for (int times = 0; times < 3; ++times) change.apply(history, random);
       number_anew(history);
       done += std::string(change.name) + "; ";
-      ASSERT_EQ(judged(history), valid) << GetParam() << " of seed " << seed << ": " << done << "\n"
-                                        << json_lines_of(history);
+      ASSERT_EQ(metamorphic_result(history), valid) << GetParam() << " of seed " << seed << ": " << done << "\n"
+                                                    << json_lines_of(history);
     }
   }
 }
@@ -157,10 +157,10 @@ TEST_P(Lies, AreFoundAtTheirEvent) {
     ++planted;
     SCOPED_TRACE(testing::Message() << GetParam() << " of seed " << seed);
     const History history = source.fetch([](const CompactEvent&) { return true; }, UINT64_MAX);
-    ASSERT_EQ(judged(history), (Judged{Verdict::invalid, failing}));
+    ASSERT_EQ(metamorphic_result(history), (Judged{Verdict::invalid, failing}));
     const auto end = history.begin() + static_cast<std::ptrdiff_t>(failing);
-    ASSERT_EQ(judged(History(history.begin(), end)), valid);
-    ASSERT_EQ(judged(History(history.begin(), end + 1)), (Judged{Verdict::invalid, failing}));
+    ASSERT_EQ(metamorphic_result(History(history.begin(), end)), valid);
+    ASSERT_EQ(metamorphic_result(History(history.begin(), end + 1)), (Judged{Verdict::invalid, failing}));
   }
   EXPECT_GT(planted, 30);
 }
@@ -176,7 +176,7 @@ TEST(Names, OfProcessesKeysAndValuesMeanNothing) {
   for (const char* name : {"u2k6_200_i10", "c2k6_200_bad", "d2k5_200_i5", "u3k5_200_lost"}) {
     for (std::uint64_t seed = 1; seed <= 10; ++seed) {
       History history = generated(name, seed);
-      const Judged before = judged(history);
+      const Judged before = metamorphic_result(history);
       std::map<Process, Process> processes;
       for (const Event& event : history) processes.try_emplace(event.process, 0);
       std::vector<Process> others(processes.size());
@@ -198,7 +198,7 @@ TEST(Names, OfProcessesKeysAndValuesMeanNothing) {
           event.value = rename(event.value);
         }
       }
-      EXPECT_EQ(judged(history), before) << name << " of seed " << seed;
+      EXPECT_EQ(metamorphic_result(history), before) << name << " of seed " << seed;
     }
   }
 }
@@ -275,8 +275,8 @@ TEST_P(Keys, AreJudgedByThemselvesAndTheFirstFailureCountsWhateverRanFirst) {
         (static_cast<void>(ended(number)), ...);
       }
     };
-    ASSERT_EQ(judged(all.history, options), all.expected) << check_options(pattern) << "\n"
-                                                          << json_lines_of(all.history);
+    ASSERT_EQ(metamorphic_result(all.history, options), all.expected) << check_options(pattern) << "\n"
+                                                                      << json_lines_of(all.history);
     invalid += all.expected == valid ? 0 : 1;
   }
   EXPECT_GT(invalid, histories / 3);

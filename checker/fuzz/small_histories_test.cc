@@ -20,7 +20,7 @@ struct ModelCase {
   friend std::ostream& operator<<(std::ostream& out, const ModelCase& c) { return out << to_string(c.model); }
 };
 
-std::string name_of(const testing::TestParamInfo<ModelCase>& info) {
+std::string small_case_name(const testing::TestParamInfo<ModelCase>& info) {
   std::string name;
   for (const char c : to_string(info.param.model)) {
     if (c != '-') name += c;
@@ -75,7 +75,7 @@ INSTANTIATE_TEST_SUITE_P(Models, SmallHistories,
                                          ModelCase{ModelName::list_append, 100'000},
                                          ModelCase{ModelName::multi_register, 100'000},
                                          ModelCase{ModelName::kv_revisions, 100'000}),
-                         name_of);
+                         small_case_name);
 
 // A cas-register's history, written as in testing/histories.h.
 SmallHistory small_history_of(std::string_view text, std::uint64_t initial_code) {

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::uint32_t forever = ~std::uint32_t{0};
 
-bool says_something(const SmallHistory& history, const SmallOperation& operation) {
+bool is_informative(const SmallHistory& history, const SmallOperation& operation) {
   if (operation.outcome != EventType::fail) return true;
   if (operation.kind != SmallKind::cas) return false;
   return history.failed_cas == FailedCas::observes || (history.failed_cas == FailedCas::by_error && operation.mismatch);
@@ -27,7 +27,7 @@ class AllOrders {
       if (returns && history.operations[operation].outcome != EventType::info) returned_[operation] = at;
     }
     for (std::size_t i = 0; i < history.operations.size(); ++i) {
-      if (says_something(history, history.operations[i])) left_ |= 1U << i;
+      if (is_informative(history, history.operations[i])) left_ |= 1U << i;
     }
   }
 

@@ -22,7 +22,7 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-struct Case {
+struct LockCase {
   std::string about;
   std::string history;
   Verdict verdict;
@@ -39,7 +39,7 @@ History lock_history(const std::string& text) {
 }
 
 TEST(LockCheck, KnowsWhoHoldsALockForCertain) {
-  const std::vector<Case> cases{
+  const std::vector<LockCase> cases{
       {"nothing happened", "", Verdict::not_exercised, "no acquire succeeded"},
       {"one after the other",
        "1 invoke acquire; 1 ok acquire 5; 1 invoke release; 1 ok release; 2 invoke acquire; "
@@ -97,7 +97,7 @@ TEST(LockCheck, KnowsWhoHoldsALockForCertain) {
       {"but no two are the same", "1 invoke acquire leased; 2 invoke acquire leased; 2 ok acquire 6; 1 ok acquire 6",
        Verdict::invalid, "granted token 6 to process 1 after granting token 6 to process 2"},
   };
-  for (const Case& c : cases) {
+  for (const LockCase& c : cases) {
     SCOPED_TRACE(c.about);
     expect_finding(judged(LockCheck(), lock_history(c.history)), c.verdict, c.says);
   }

@@ -13,23 +13,23 @@
 namespace ordeal::checker {
 namespace {
 
-Finding finding_of(const History& history) {
+Finding monotonic_finding(const History& history) {
   return judged(MonotonicCheck(), history);
 }
 
-struct Case {
+struct MonotonicCase {
   std::string about, history;
   Verdict verdict;
   std::string says;
 };
 
-void expect(const Case& one, const History& history) {
+void expect(const MonotonicCase& one, const History& history) {
   SCOPED_TRACE(one.about);
-  expect_finding(finding_of(history), one.verdict, one.says);
+  expect_finding(monotonic_finding(history), one.verdict, one.says);
 }
 
 TEST(Monotonic, NumbersNeverFallForWhoAsksAgain) {
-  const Case cases[] = {
+  const MonotonicCase cases[] = {
       {"nothing", "0 invoke read; 0 info read", Verdict::not_exercised, "no operation returned a value"},
       {"rising", "0 invoke inc; 0 ok inc 1; 0 invoke read; 0 ok read 1; 1 invoke inc; 1 ok inc 2", Verdict::valid,
        "3 responses on 1 sequence"},
@@ -48,13 +48,13 @@ TEST(Monotonic, NumbersNeverFallForWhoAsksAgain) {
        "0 invoke inc; 0 ok inc [7 1]; 0 invoke inc; 0 ok inc [9 2]; 0 invoke read-at; 0 ok read-at [8 0]",
        Verdict::invalid, "the value was 1 at timestamp 7, but 0 at the later timestamp 8"},
   };
-  for (const Case& one : cases) expect(one, history_of(one.history));
+  for (const MonotonicCase& one : cases) expect(one, history_of(one.history));
 }
 
 // Reads the rows of a table, as Jepsen's test of CockroachDB does at the end.
 TEST(Monotonic, TablesHoldEachNumberOnceAndInOrder) {
   const std::string row_1 = "{:val 1 :sts 100 :proc 0}", row_2 = "{:val 2 :sts 2000000000000000000001N :proc 1}";
-  const Case cases[] = {
+  const MonotonicCase cases[] = {
       {"in order", "[" + row_1 + row_2 + "]", Verdict::valid, ""},
       {"lost", "[" + row_2 + "]", Verdict::invalid, "1 was acknowledged, but is missing"},
       {"twice", "[" + row_1 + row_1 + "]", Verdict::invalid, "a read returned 1 twice"},
@@ -62,7 +62,7 @@ TEST(Monotonic, TablesHoldEachNumberOnceAndInOrder) {
       {"against the clock", "[" + row_1 + "{:val 0 :sts 101 :proc 0}]", Verdict::invalid, "1 precedes 0"},
       {"against the clock of others", "[" + row_1 + "{:val 0 :sts 101 :proc 1}]", Verdict::valid, ""},
   };
-  for (const Case& one : cases) {
+  for (const MonotonicCase& one : cases) {
     History history = history_of("0 invoke add; 0 ok add; 1 invoke read; 1 ok read");
     history[1].value = parse_value(row_1);
     history[3].value = parse_value(one.history);
@@ -74,11 +74,11 @@ TEST(Monotonic, TimesWithAndWithoutFractionsAreCompared) {
   History history = history_of("0 invoke inc; 0 ok inc; 1 invoke inc; 1 ok inc");
   history[1].value = List{"2018-12-05T22:15:09Z", 1};
   history[3].value = List{"2018-12-05T22:15:09.143Z", 2};
-  EXPECT_EQ(finding_of(history).verdict, Verdict::valid);
+  EXPECT_EQ(monotonic_finding(history).verdict, Verdict::valid);
   std::swap(history[1].value, history[3].value);
-  EXPECT_EQ(finding_of(history).verdict, Verdict::valid);  // the same times and numbers, told in another order
+  EXPECT_EQ(monotonic_finding(history).verdict, Verdict::valid);  // the same times and numbers, told in another order
   history[1].value = List{"2018-12-05T22:15:09.143Z", 0};
-  EXPECT_EQ(finding_of(history).verdict, Verdict::invalid);
+  EXPECT_EQ(monotonic_finding(history).verdict, Verdict::invalid);
 }
 
 struct Answer {
@@ -123,7 +123,7 @@ TEST(Monotonic, IsBrokenExactlyWhereTwoAnswersContradictEachOther) {
     }
     const bool is_broken = some_pair_contradicts(answers);
     broken += is_broken ? 1 : 0;
-    ASSERT_EQ(finding_of(history).verdict == Verdict::invalid, is_broken) << "round " << round;
+    ASSERT_EQ(monotonic_finding(history).verdict == Verdict::invalid, is_broken) << "round " << round;
   }
   EXPECT_GT(broken, rounds / 10);
   EXPECT_LT(broken, rounds * 9 / 10);

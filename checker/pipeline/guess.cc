@@ -35,13 +35,13 @@ enum class WordKind : std::uint8_t {
   past
 };
 
-struct Word {
+struct ModelWord {
   std::string_view f;
   WordKind kind;
 };
 
 // The functions that some judge understands.
-constexpr Word words[] = {
+constexpr ModelWord words[] = {
     {"read", WordKind::read},         {"write", WordKind::write},     {"cas", WordKind::write},
     {"get", WordKind::store},         {"put", WordKind::store},       {"delete", WordKind::store},
     {"append", WordKind::append},     {"txn", WordKind::transaction}, {"acquire", WordKind::lock},
@@ -175,7 +175,8 @@ JudgeGuesser::Functions JudgeGuesser::functions(const Vocabulary& vocabulary) co
   for (std::size_t f = 0; f < seen_.size(); ++f) {
     if (!seen_[f]) continue;
     const std::string& name = vocabulary.verb_name(static_cast<Verb>(f));
-    const Word* word = std::find_if(std::begin(words), std::end(words), [&](const Word& one) { return one.f == name; });
+    const ModelWord* word =
+        std::find_if(std::begin(words), std::end(words), [&](const ModelWord& one) { return one.f == name; });
     const Unjudged* known = std::ranges::find(unjudged, name, &Unjudged::f);
     if (saw.unjudged == nullptr && known != std::end(unjudged)) saw.unjudged = known;
     if (word != std::end(words) && (word->kind != WordKind::insert || inserts_pairs_)) {

@@ -21,11 +21,11 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-Finding judged(const History& history, QueuePromise promise = QueuePromise::fifo) {
+Finding queue_result(const History& history, QueuePromise promise = QueuePromise::fifo) {
   return judged(QueueCheck(promise), history);
 }
 
-struct Case {
+struct QueueCase {
   std::string history;
   Verdict verdict, total;
   std::string said;  // a part of the summary or of the witness
@@ -36,7 +36,7 @@ constexpr Verdict valid = Verdict::valid, invalid = Verdict::invalid, unknown = 
 
 TEST(QueueCheck, JudgesWhatCameOutAndWhen) {
   const std::string three = "0 invoke enqueue 3; 0 ok enqueue 3; ", four = "0 invoke enqueue 4; 0 ok enqueue 4; ";
-  const std::vector<Case> cases = {
+  const std::vector<QueueCase> cases = {
       {"", idle, idle, "no enqueue was acknowledged"},
       {"0 invoke enqueue 3; 0 ok enqueue 3", idle, idle, "no dequeue succeeded"},
       {three + four + "1 invoke dequeue; 1 ok dequeue 3", valid, valid, "1 still queued"},
@@ -86,20 +86,20 @@ TEST(QueueCheck, JudgesWhatCameOutAndWhen) {
       {"0 invoke enqueue 3; 0 info enqueue 3; 1 invoke enqueue 3; 1 ok enqueue 3; 2 invoke dequeue; 2 ok dequeue 3",
        unknown, unknown, "3 was enqueued to the queue twice, at events 0 and 2"},
   };
-  for (const Case& c : cases) {
+  for (const QueueCase& c : cases) {
     SCOPED_TRACE(c.history);
     const History history = history_of(c.history);
-    const Finding finding = judged(history);
+    const Finding finding = queue_result(history);
     EXPECT_EQ(finding.verdict, c.verdict) << finding.summary;
     EXPECT_EQ(finding.witness.has_value(), c.verdict == invalid);
     EXPECT_THAT(finding.summary + (finding.witness ? "\n" + finding.witness->explanation : ""), HasSubstr(c.said));
-    EXPECT_EQ(judged(history, QueuePromise::total).verdict, c.total);
+    EXPECT_EQ(queue_result(history, QueuePromise::total).verdict, c.total);
   }
 }
 
 TEST(QueueCheck, RefusesWhatNoQueueIsToldOrSays) {
-  EXPECT_THROW(judged(history_of("0 invoke enqueue")), MalformedHistory);
-  EXPECT_THROW(judged(history_of("0 invoke drain; 0 ok drain 3")), MalformedHistory);
+  EXPECT_THROW(queue_result(history_of("0 invoke enqueue")), MalformedHistory);
+  EXPECT_THROW(queue_result(history_of("0 invoke drain; 0 ok drain 3")), MalformedHistory);
   QueueCheck check;
   EXPECT_NO_THROW(check.begin_with(List()));
   EXPECT_THROW(check.begin_with(3), std::invalid_argument);
@@ -124,7 +124,7 @@ TEST(QueueCheck, TheWitnessHoldsWhatContradictsEachOtherAndNothingElse) {
       "0 invoke enqueue 1; 0 ok enqueue 1; 0 invoke enqueue 3; 0 ok enqueue 3; 0 invoke enqueue 4; 0 ok enqueue 4; "
       "1 invoke dequeue; 1 ok dequeue 1; 1 invoke dequeue; 1 ok dequeue 4; 0 invoke enqueue 5; 0 ok enqueue 5");
   for (Event& event : history) event.key = "7";
-  const Finding finding = judged(history);
+  const Finding finding = queue_result(history);
   EXPECT_EQ(finding.summary, "lost value: 3 was enqueued to queue 7 and never dequeued");
   ASSERT_TRUE(finding.witness);
   EXPECT_THAT(indexes_in(*finding.witness), ElementsAre(2, 3, 4, 5, 8, 9));
@@ -166,7 +166,7 @@ std::vector<Part> parts_of(const History& history) {
   return parts;
 }
 
-struct Twin {
+struct ReferenceQueue {
   const std::vector<Part>& parts;
   std::vector<bool> done;
   std::deque<Value> queue;
@@ -209,7 +209,7 @@ struct Twin {
 
 bool is_linearizable(const History& history) {
   const std::vector<Part> parts = parts_of(history);
-  return Twin{parts, std::vector<bool>(parts.size()), {}}.finishes();
+  return ReferenceQueue{parts, std::vector<bool>(parts.size()), {}}.finishes();
 }
 
 // Clients of a queue that mostly answers correctly, and now and then does not.
@@ -278,7 +278,7 @@ TEST(QueueCheck, AgreesWithEveryOrderOfRandomHistories) {
     const History history = RandomHistory(random, false).draw_all(3 + draw(random, 5));
     const bool holds = is_linearizable(history);
     broken += holds ? 0 : 1;
-    const Finding finding = judged(history);
+    const Finding finding = queue_result(history);
     ASSERT_EQ(finding.verdict != invalid, holds) << "round " << round << ": " << finding.summary << "\n"
                                                  << json_lines_of(history);
   }

@@ -41,7 +41,7 @@ Finding judged(const History& history, const std::string& promises, const Value*
   return judged(*check, history);
 }
 
-struct Case {
+struct SessionCase {
   std::string about, operations, promises;
   Verdict verdict;
   std::string words;  // a part of the summary, or of the explanation
@@ -52,7 +52,7 @@ TEST(SessionCheck, JudgesWhatWasPromised) {
   const std::string back = "0 ok write 1; 0 ok write 2; 1 ok read 2; 1 ok read 1";
   const std::string own = "0 ok write 1; 0 ok write 2; 0 ok read 1";
   const std::string swapped = "0 ok write 1; 1 ok write 2; 2 ok read 2; 2 ok read 1";
-  const std::vector<Case> cases{
+  const std::vector<SessionCase> cases{
       {"reads that are late but in order", late, "ordered-sequential", Verdict::valid, "ordered-sequential"},
       {"a read that goes back", back, "sequential", Verdict::invalid,
        "1 must precede 2, because process 0 wrote 1 (events 0 to 1) and then wrote 2 (events 2 to 3). 2 must precede "
@@ -93,7 +93,7 @@ TEST(SessionCheck, JudgesWhatWasPromised) {
       {"a value that was written twice and never seen", "0 ok write 1; 1 ok write 1; 1 ok write 2; 1 ok read 2",
        "sequential", Verdict::valid, ""},
   };
-  for (const Case& one : cases) {
+  for (const SessionCase& one : cases) {
     const Finding finding = judged(in_turn(one.operations), one.promises);
     EXPECT_EQ(finding.verdict, one.verdict) << one.about << ": " << finding.summary;
     EXPECT_THAT(finding.summary + (finding.witness ? finding.witness->explanation : ""), HasSubstr(one.words))

@@ -146,7 +146,7 @@ bool is_broken(const History& history) {
 }
 
 // A few processes that add 1 to 3 and read anything; now and then an answer is impossible.
-History random_history(std::mt19937_64& engine) {
+History random_set_history(std::mt19937_64& engine) {
   std::vector<Line> lines;
   std::vector<std::optional<Line>> open(3);
   std::int64_t next_element = 1;
@@ -179,7 +179,7 @@ TEST(SetCheck, AgreesWithItsSlowTwinOnRandomHistories) {
   int broken = 0;
   const int rounds = small_histories(20'000);
   for (int round = 0; round < rounds; ++round) {
-    const History history = random_history(engine);
+    const History history = random_set_history(engine);
     const bool expected = is_broken(history);
     broken += expected ? 1 : 0;
     ASSERT_EQ(judged(*set_check(), history).verdict == Verdict::invalid, expected) << "round " << round;

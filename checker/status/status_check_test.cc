@@ -33,7 +33,7 @@ Event event_of(const Answer& answer, std::uint64_t index) {
   return event;
 }
 
-History history_of(const std::vector<Answer>& answers) {
+History status_history(const std::vector<Answer>& answers) {
   History history;
   for (const Answer& answer : answers) history.push_back(event_of(answer, history.size()));
   return history;
@@ -173,14 +173,14 @@ TEST(StatusCheck, ATermNeedNotBecomeDurableWhileAFaultAffectsTheNode) {
   }
 }
 
-struct Case {
+struct StatusCase {
   std::string about;
   std::vector<Answer> answers;
   std::string violation;  // empty: valid
 };
 
 TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
-  const std::vector<Case> cases{
+  const std::vector<StatusCase> cases{
       {"a quiet cluster",
        {{1, "n1", 0, L, 1, 5, 5, "a"}, {1, "n2", 0, F, 1, 4, 4, "b"}, {2, "n2", 0, F, 1, 5, 5, "a"}},
        ""},
@@ -271,10 +271,10 @@ TEST(StatusCheck, HoldsTheAnswersAgainstEachOther) {
         {10, "n1", 1, F, 4, 0, 0, "z"}},
        ""},
   };
-  for (const Case& c : cases) {
+  for (const StatusCase& c : cases) {
     SCOPED_TRACE(c.about);
     StatusCheck check;
-    const Finding finding = judged(check, history_of(c.answers));
+    const Finding finding = judged(check, status_history(c.answers));
     EXPECT_EQ(check.violation().value_or(""), c.violation);
     EXPECT_EQ(finding.verdict, c.violation.empty() ? Verdict::valid : Verdict::invalid);
   }
@@ -292,7 +292,7 @@ TEST(StatusCheck, DoesNotClaimToHaveComparedLeadersWithoutTerms) {
 
 TEST(StatusCheck, ShowsBothAnswers) {
   const Finding finding =
-      judged(StatusCheck(), history_of({{1, "n1", 0, L, 3, 5, 5, "a"}, {9.5, "n2", 1, L, 3, 6, 6, "b"}}));
+      judged(StatusCheck(), status_history({{1, "n1", 0, L, 3, 5, 5, "a"}, {9.5, "n2", 1, L, 3, 6, 6, "b"}}));
   EXPECT_EQ(finding.summary, "split brain: n1 and n2 were both leader in term 3");
   EXPECT_THAT(
       finding.details,
@@ -303,7 +303,7 @@ TEST(StatusCheck, ShowsBothAnswers) {
 
 StatusConflict conflict_in(const std::vector<Answer>& answers) {
   StatusCheck check;
-  for (const Event& event : history_of(answers)) check.observe(event);
+  for (const Event& event : status_history(answers)) check.observe(event);
   return check.conflict().value_or(StatusConflict());
 }
 
@@ -330,7 +330,7 @@ TEST(StatusCheck, StatesDifferSinceBothNodesLastHadThatOfAnother) {
 
 TEST(StatusCheck, WithoutAnyAnswerNothingWasExercised) {
   EXPECT_EQ(judged(StatusCheck(), {}).verdict, Verdict::not_exercised);
-  EXPECT_EQ(judged(StatusCheck(), history_of({{1, "n1", 0, F, 0, 0, 0, "z"}})).verdict, Verdict::not_exercised);
+  EXPECT_EQ(judged(StatusCheck(), status_history({{1, "n1", 0, F, 0, 0, 0, "z"}})).verdict, Verdict::not_exercised);
 }
 
 TEST(StatusCheck, DoesNotJudgeWhatIsNotSaid) {
@@ -348,7 +348,7 @@ TEST(StatusCheck, DoesNotJudgeWhatIsNotSaid) {
 TEST(StatusCheck, KnowsOnlyTheFirstLinesOfAFlood) {
   std::vector<Answer> answers{{0, "n1", 0, L, 1, 1, 1, "a"}};
   for (int i = 1; i <= 100; ++i) answers.push_back({double(i), "n2", 0, L, 1, i, i, "a"});
-  const Finding finding = judged(StatusCheck(), history_of(answers));
+  const Finding finding = judged(StatusCheck(), status_history(answers));
   EXPECT_THAT(finding.summary, HasSubstr("(and 99 more)"));
   EXPECT_LE(finding.details.size(), 60U);
 }

@@ -14,19 +14,19 @@
 namespace ordeal::checker {
 namespace {
 
-struct Answer {
+struct StreamAnswer {
   std::optional<std::uint64_t> violation;
   std::optional<std::string> undecided;
 };
 
 // What was forgotten before a failed cas decides whether it is undecided, so that answer agrees with all others.
-bool agree(const Answer& a, const Answer& b) {
+bool agree(const StreamAnswer& a, const StreamAnswer& b) {
   return a.undecided || b.undecided || a.violation == b.violation;
 }
 
 // Reads the history in batches of `batch` events.
-Answer streamed(const History& history, const LinearizableOptions& options = {}, StreamLimits limits = {},
-                std::size_t batch = 1) {
+StreamAnswer streamed(const History& history, const LinearizableOptions& options = {}, StreamLimits limits = {},
+                      std::size_t batch = 1) {
   Vocabulary vocabulary;
   RegisterStream stream(vocabulary, options, limits);
   std::vector<CompactEvent> events;
@@ -34,7 +34,7 @@ Answer streamed(const History& history, const LinearizableOptions& options = {},
   for (std::size_t i = 0; i < events.size(); i += batch) {
     stream.add(std::span(events).subspan(i, std::min(batch, events.size() - i)));
   }
-  Answer answer;
+  StreamAnswer answer;
   if (!stream.violations().empty()) answer.violation = stream.violations()[0].event;
   if (!stream.undecided().empty()) answer.undecided = stream.undecided()[0].reason;
   return answer;
@@ -51,7 +51,7 @@ bool linearizable(const std::vector<Operation>& operations, const LinearizableOp
 }
 
 void compare(const History& history, const LinearizableOptions& options, Counts& counts) {
-  const Answer answer = streamed(history, options, {.forget_after = 1, .events_between_horizons = 1});
+  const StreamAnswer answer = streamed(history, options, {.forget_after = 1, .events_between_horizons = 1});
   for (const std::size_t batch : {5U, 1000U}) {
     ASSERT_TRUE(agree(answer, streamed(history, options, {.forget_after = 1, .events_between_horizons = batch}, batch)))
         << json_lines_of(history);
@@ -140,7 +140,7 @@ TEST(RegisterStream, AgreesWithZonesAboutLongHistories) {
       reads[i]->value = reads[i - 1 - draw(random, 10)]->value;
     }
     const LinearizableOptions options{.failed_cas = round % 3 == 0 ? FailedCas::by_error : FailedCas::ignored};
-    const Answer answer = streamed(history, options);
+    const StreamAnswer answer = streamed(history, options);
     for (const std::size_t batch : {10U, 10000U}) {
       ASSERT_TRUE(agree(answer, streamed(history, options, {.forget_after = 1}, batch))) << "round " << round;
     }
@@ -172,7 +172,7 @@ TEST(RegisterStream, DoesNotForgetThatAnIndeterminateWriteMayHideAnotherOne) {
       "0 invoke write 12; 0 info write 12; 1 invoke cas [12 3]; 2 invoke write 2; 2 ok write 2; 3 invoke write 1;"
       "1 ok cas [12 3]; 3 ok write 1; 4 invoke read; 4 ok read 3");
   for (const History& history : {hider, second}) {
-    const Answer answer = streamed(history);
+    const StreamAnswer answer = streamed(history);
     EXPECT_FALSE(answer.undecided);
     EXPECT_FALSE(answer.violation);
     EXPECT_TRUE(linearizable(pair_operations(history), {}, history.size()));

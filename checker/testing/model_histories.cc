@@ -224,7 +224,7 @@ class Player {
   std::int64_t next_ = 1;
 };
 
-struct Client {
+struct ModelClient {
   enum class Phase { idle, called, effected };
   Phase phase = Phase::idle;
   Process process = 0;
@@ -235,7 +235,7 @@ struct Client {
 
 History model_history(std::mt19937_64& random, const ModelHistoryOptions& options) {
   Player player(random, options);
-  std::vector<Client> clients(2 + draw(random, 3));
+  std::vector<ModelClient> clients(2 + draw(random, 3));
   for (std::size_t i = 0; i < clients.size(); ++i) clients[i].process = static_cast<Process>(i);
   const std::uint64_t operations = 2 + draw(random, options.most_operations - 1);
   const bool wrong = draw(random, 100) < options.wrong_percent;
@@ -251,16 +251,16 @@ History model_history(std::mt19937_64& random, const ModelHistoryOptions& option
       (void)player.answer(late.back());
       late.pop_back();
     }
-    Client& client = clients[draw(random, clients.size())];
-    if (client.phase == Client::Phase::idle) {
+    ModelClient& client = clients[draw(random, clients.size())];
+    if (client.phase == ModelClient::Phase::idle) {
       if (started == operations) continue;
       ++started;
       ++busy;
       client.call = player.call(client.process);
-      client.phase = Client::Phase::called;
+      client.phase = ModelClient::Phase::called;
       record(client.call);
-    } else if (client.phase == Client::Phase::called) {
-      client.phase = Client::Phase::effected;
+    } else if (client.phase == ModelClient::Phase::called) {
+      client.phase = ModelClient::Phase::effected;
       client.answer = client.call;
       client.answer.type = EventType::info;
       if (draw(random, 100) >= options.info_percent) {
@@ -272,7 +272,7 @@ History model_history(std::mt19937_64& random, const ModelHistoryOptions& option
       }
     } else {
       --busy;
-      client.phase = Client::Phase::idle;
+      client.phase = ModelClient::Phase::idle;
       if (wrong && client.answer.type != EventType::info && draw(random, 3) == 0) {
         player.distort(client.answer);
       }

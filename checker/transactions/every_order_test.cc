@@ -94,7 +94,7 @@ class EveryOrder {
 };
 
 // Counts for each model how often it holds.
-void compare(const SmallHistory& history, std::map<Consistency, std::size_t>& holding) {
+void compare_with_reference(const SmallHistory& history, std::map<Consistency, std::size_t>& holding) {
   const History events = events_of(history);
   TransactionEvents log;
   for (const Event& event : events) log.observe(event);
@@ -124,7 +124,7 @@ TEST(JudgedTransactions, AreExplainedByAnOrderExactlyWhenTheJudgeSaysSo) {
   const auto histories = static_cast<std::size_t>(small_histories(20'000));
   for (std::size_t i = 0; i < histories && !HasFatalFailure(); ++i) {
     SCOPED_TRACE(fmt::format("history {}", i));
-    compare(random_history(random, 3 + draw(random, 3)), holding);
+    compare_with_reference(random_history(random, 3 + draw(random, 3)), holding);
   }
   for (const auto& [model, count] : holding) {
     EXPECT_GT(count, histories / 10) << to_string(model);

@@ -16,7 +16,7 @@ namespace {
 
 constexpr EventType fail = EventType::fail, info = EventType::info;
 
-TransactionJudgement judged(const History& history, const TransactionOptions& options = {}) {
+TransactionJudgement check_transactions_of(const History& history, const TransactionOptions& options = {}) {
   TransactionEvents events;
   for (const Event& event : history) events.observe(event);
   return judge_transactions(events.finish(), options).judgement;
@@ -42,17 +42,17 @@ std::string still_holds(const TransactionJudgement& judgement) {
   return strongest;
 }
 
-struct Case {
+struct TransactionsCase {
   std::string about;
   History history;
   std::string holds;
   std::string anomaly;  // must be among the anomalies that are found; empty: none is found
 };
 
-void expect_each(const std::vector<Case>& cases, const TransactionOptions& options = {}) {
-  for (const Case& one : cases) {
+void expect_each(const std::vector<TransactionsCase>& cases, const TransactionOptions& options = {}) {
+  for (const TransactionsCase& one : cases) {
     SCOPED_TRACE(one.about);
-    const TransactionJudgement judgement = judged(one.history, options);
+    const TransactionJudgement judgement = check_transactions_of(one.history, options);
     const std::set<std::string> found = names(judgement);
     EXPECT_EQ(still_holds(judgement), one.holds);
     EXPECT_TRUE(judgement.undecided.none());
@@ -137,14 +137,14 @@ TEST(Transactions, ThatFailedNeverTookEffectAndThoseOfUnknownFateMayHave) {
   // A call without any completion counts like one that ended as info.
   History history = with("ax1", info, {"rx[1]"});
   std::erase_if(history, [](const Event& event) { return event.type == info; });
-  EXPECT_EQ(still_holds(judged(history)), "strict-serializable");
+  EXPECT_EQ(still_holds(check_transactions_of(history)), "strict-serializable");
 }
 
 TEST(Transactions, OfOneSessionAreHeldAgainstPromisesToSessions) {
   const TransactionJudgement judgement =
-      judged(history_of({{.accesses = "ax1", .called = 0, .returned = 1, .process = 1},
-                         {.accesses = "rx[]", .called = 2, .returned = 3, .process = 1},
-                         {.accesses = "rx[1]", .called = 4, .returned = 5}}));
+      check_transactions_of(history_of({{.accesses = "ax1", .called = 0, .returned = 1, .process = 1},
+                                        {.accesses = "rx[]", .called = 2, .returned = 3, .process = 1},
+                                        {.accesses = "rx[1]", .called = 4, .returned = 5}}));
   EXPECT_TRUE(names(judgement).contains("G-single-item-process"));
   EXPECT_TRUE(judgement.broken.test(static_cast<std::size_t>(Consistency::strong_session_snapshot_isolation)));
   EXPECT_FALSE(judgement.broken.test(static_cast<std::size_t>(Consistency::serializable)));
@@ -153,21 +153,21 @@ TEST(Transactions, OfOneSessionAreHeldAgainstPromisesToSessions) {
 TEST(ClaimsAboutRegisters, OrderValuesUnderWeakPromisesToo) {
   // 1 is overwritten by 2 and seen again.
   const History again = one_by_one({"wx1", "wx2", "rx2", "rx1"});
-  EXPECT_EQ(still_holds(judged(again)), "serializable");
-  EXPECT_EQ(still_holds(judged(again, {.claims = {.linearizable_keys = true}})), "nothing");
+  EXPECT_EQ(still_holds(check_transactions_of(again)), "serializable");
+  EXPECT_EQ(still_holds(check_transactions_of(again, {.claims = {.linearizable_keys = true}})), "nothing");
   // Only the object whose reads contradict each other loses its order.
   const History two = history_of({{.accesses = "wx1 wy1 wz1", .called = 0, .returned = 1},
                                   {.accesses = "wx2 wy2 wz2", .called = 2, .returned = 9},
                                   {.accesses = "rx2", .called = 3, .returned = 4},
                                   {.accesses = "rx1", .called = 5, .returned = 6},
                                   {.accesses = "ry2 rz1", .called = 5, .returned = 6}});
-  const TransactionJudgement judgement = judged(two, {.claims = {.linearizable_keys = true}});
+  const TransactionJudgement judgement = check_transactions_of(two, {.claims = {.linearizable_keys = true}});
   EXPECT_TRUE(names(judgement).contains("cyclic-versions"));
   EXPECT_TRUE(names(judgement).contains("G-single-item"));
   // The order as the database tells it: the transaction of event 1 took effect before that of event 0.
   const History given = at_once({"wx1 wy1", "wx2", "rx2 ry1"});
-  EXPECT_EQ(still_holds(judged(given)), "strict-serializable");
-  EXPECT_EQ(still_holds(judged(given, {.claims = {.given = {{0, 2}, {1, 1}}}})), "read-committed");
+  EXPECT_EQ(still_holds(check_transactions_of(given)), "strict-serializable");
+  EXPECT_EQ(still_holds(check_transactions_of(given, {.claims = {.given = {{0, 2}, {1, 1}}}})), "read-committed");
 }
 
 TEST(ClaimsAboutRegisters, RaiseNoAlarmAboutTransactionsThatOverlap) {
@@ -175,13 +175,14 @@ TEST(ClaimsAboutRegisters, RaiseNoAlarmAboutTransactionsThatOverlap) {
                                       {.accesses = "wx2", .called = 1, .returned = 6},
                                       {.accesses = "rx1", .called = 2, .returned = 7},
                                       {.accesses = "rx2", .called = 3, .returned = 8}});
-  EXPECT_EQ(names(judged(history, {.claims = {.sequential_keys = true, .linearizable_keys = true}})),
+  EXPECT_EQ(names(check_transactions_of(history, {.claims = {.sequential_keys = true, .linearizable_keys = true}})),
             std::set<std::string>());
 }
 
 TEST(Transactions, ThatCannotBeUnderstoodAreRefusedWithThePlace) {
   const auto expect_refused = [](const History& history, const std::string& words) {
-    EXPECT_THAT([&] { judged(history); }, testing::ThrowsMessage<MalformedHistory>(testing::HasSubstr(words)));
+    EXPECT_THAT([&] { check_transactions_of(history); },
+                testing::ThrowsMessage<MalformedHistory>(testing::HasSubstr(words)));
   };
   expect_refused(at_once({"ax1", "ax1", "rx[1]"}), "unique");
   expect_refused(at_once({"wx1", "wx1"}), "unique");

@@ -16,7 +16,7 @@ namespace {
 
 using testing::HasSubstr;
 
-Finding finding_of(const History& history, const Value& initial = {}) {
+Finding watch_finding(const History& history, const Value& initial = {}) {
   WatchCheck check;
   check.begin_with(initial);
   return judged(check, history);
@@ -80,7 +80,7 @@ TEST(Watch, IsToldEverythingOnceInOrder) {
     std::vector<Line> lines = two_changes();
     lines.push_back({1, call, "watch", from(0)});
     lines.push_back({1, ok, "watch", one.reported});
-    expect_finding(finding_of(history_of(lines)), one.verdict, one.says);
+    expect_finding(watch_finding(history_of(lines)), one.verdict, one.says);
   }
 }
 
@@ -91,8 +91,8 @@ TEST(Watch, MayBeToldOfAChangeThatNobodyAnsweredButOfNoneThatFailed) {
                                            {1, call, "watch", from(0)},
                                            {1, ok, "watch", List{first}}};
     const std::vector<Line> reported_first{returned_first[0], returned_first[2], returned_first[3], returned_first[1]};
-    EXPECT_EQ(finding_of(history_of(returned_first)).verdict, verdict);
-    EXPECT_EQ(finding_of(history_of(reported_first)).verdict, verdict);
+    EXPECT_EQ(watch_finding(history_of(returned_first)).verdict, verdict);
+    EXPECT_EQ(watch_finding(history_of(reported_first)).verdict, verdict);
   }
 }
 
@@ -103,13 +103,13 @@ TEST(Watch, IsComparedWithTheOthers) {
                              {1, ok, "watch", List{second, with_it, reported(8, "c", 4, {})}},
                              {3, call, "watch", from(0)},
                              {3, ok, "watch", List{first, second, with_it}}});
-  EXPECT_EQ(finding_of(history_of(lines)).verdict, Verdict::valid) << "they stopped at different revisions";
+  EXPECT_EQ(watch_finding(history_of(lines)).verdict, Verdict::valid) << "they stopped at different revisions";
   lines.push_back({2, info, "change", Map{{"c", 4}}});
   lines.push_back({4, call, "change", Map{{"c", 5}}});
   lines.push_back({4, ok, "change", 9});
   lines.push_back({3, call, "watch", from(5)});
   lines.push_back({3, ok, "watch", List{reported(9, "c", 5, 4)}});
-  const Finding finding = finding_of(history_of(lines));
+  const Finding finding = watch_finding(history_of(lines));
   EXPECT_EQ(finding.verdict, Verdict::invalid);
   EXPECT_EQ(finding.summary, "lost watch event: process 3 never received revision 8, but process 1 did");
   ASSERT_TRUE(finding.witness);
@@ -127,7 +127,7 @@ TEST(Watch, ThatDisagreesWithAnotherSaysWhetherOnlyThePreviousValuesDiffer) {
                                {1, ok, "watch", List{first, second, with_it}},
                                {2, call, "watch", from(3)},
                                {2, ok, "watch", List{told, with_it}}});
-    EXPECT_EQ(finding_of(history_of(lines)).summary,
+    EXPECT_EQ(watch_finding(history_of(lines)).summary,
               "watchers disagree: processes 1 and 2 received different " + different + " for revision 5");
   }
 }
@@ -140,7 +140,7 @@ TEST(Watch, ThatBeginsFurtherOnWaitsForTheOthersAndIsJudgedWithoutThemAtTheEnd) 
   const auto verdict = [&](std::vector<std::vector<Line>> parts) {
     std::vector<Line> all = changes;
     for (const auto& part : parts) all.insert(all.end(), part.begin(), part.end());
-    return finding_of(history_of(all)).verdict;
+    return watch_finding(history_of(all)).verdict;
   };
   EXPECT_EQ(verdict({later}), Verdict::valid);
   EXPECT_EQ(verdict({half}), Verdict::invalid);
@@ -152,9 +152,9 @@ TEST(Watch, KnowsWhatTheKeysHeldAtTheBegin) {
                                 {0, ok, "change", 3},
                                 {1, call, "watch", from(0)},
                                 {1, ok, "watch", List{reported(3, "a", 1, 7)}}};
-  EXPECT_EQ(finding_of(history_of(lines)).verdict, Verdict::invalid);
-  EXPECT_EQ(finding_of(history_of(lines), Map{{"a", 7}}).verdict, Verdict::valid);
-  EXPECT_THROW(finding_of({}, 7), std::invalid_argument);
+  EXPECT_EQ(watch_finding(history_of(lines)).verdict, Verdict::invalid);
+  EXPECT_EQ(watch_finding(history_of(lines), Map{{"a", 7}}).verdict, Verdict::valid);
+  EXPECT_THROW(watch_finding({}, 7), std::invalid_argument);
 }
 
 TEST(Watch, ThatWaitsForARevisionInVainMissesProgressUntilAnotherOneIsToldOfIt) {
@@ -170,12 +170,12 @@ TEST(Watch, ThatWaitsForARevisionInVainMissesProgressUntilAnotherOneIsToldOfIt) 
                      .f = "watch",
                      .value = until_five,
                      .error = std::string(not_reported)});
-  const Finding finding = finding_of(history);
+  const Finding finding = watch_finding(history);
   EXPECT_EQ(finding.verdict, Verdict::unavailable);
   EXPECT_EQ(finding.summary, "stalled watch: no watcher that waited for revision 5 received it (see events 6 to 7)");
   history.push_back({.index = 8, .process = 2, .f = "watch", .value = until_five});
   history.push_back({.index = 9, .process = 2, .type = ok, .f = "watch", .value = List{second, with_it}});
-  EXPECT_EQ(finding_of(history).verdict, Verdict::valid);
+  EXPECT_EQ(watch_finding(history).verdict, Verdict::valid);
 }
 
 TEST(Watch, RefusesValuesThatAreNothingLikeIts) {
@@ -186,7 +186,7 @@ TEST(Watch, RefusesValuesThatAreNothingLikeIts) {
       {{0, call, "watch", from(0)}, {0, ok, "watch", 7}},
       {{0, call, "watch", from(0)}, {0, ok, "watch", List{Value(List{3, "a", 1})}}},
   };
-  for (const std::vector<Line>& lines : cases) EXPECT_THROW(finding_of(history_of(lines)), MalformedHistory);
+  for (const std::vector<Line>& lines : cases) EXPECT_THROW(watch_finding(history_of(lines)), MalformedHistory);
 }
 
 }  // namespace

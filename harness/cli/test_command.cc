@@ -144,7 +144,7 @@ int run_scenarios(TestFlags flags, const std::vector<std::string>& names) {
   return run_with_table(flags, is_all ? shipped_scenarios(flags.request.without) : names);
 }
 
-void add_request_flags(CLI::App& app, TestRequest& request) {
+void add_test_request_flags(CLI::App& app, TestRequest& request) {
   add_set(app, request.overrides, "Override a key of the file, such as nodes=3 (repeatable)");
   app.add_option("--target", request.target, "Name or path of the target (default: the plan's target, or raftd)")
       ->type_name("TARGET");
@@ -177,7 +177,7 @@ void add_request_flags(CLI::App& app, TestRequest& request) {
 }
 
 void add_test_flags(CLI::App& app, TestFlags& flags) {
-  add_request_flags(app, flags.request);
+  add_test_request_flags(app, flags.request);
   app.add_option(flag_names(app.get_name(), "--run-dir"), flags.directory,
                  "Write a single run to this new or empty directory instead of the store")
       ->type_name("DIR");

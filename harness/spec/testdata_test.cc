@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 
 using testing::SizeIs;
 
-std::string text_of(const fs::path& file) {
+std::string testdata_text(const fs::path& file) {
   std::ifstream stream(file, std::ios::binary);
   std::ostringstream text;
   text << stream.rdbuf();
@@ -56,7 +56,7 @@ TEST(BadConfiguration, IsRefusedWithItsExactMessage) {
   const std::vector<fs::path> bad = files(".bad.yaml");
   EXPECT_GE(bad.size(), 100U);
   for (const fs::path& file : bad) {
-    const std::string text = text_of(file);
+    const std::string text = testdata_text(file);
     ASSERT_TRUE(text.starts_with(marker)) << file;
     EXPECT_EQ(verdict(file, text), text.substr(marker.size(), text.find('\n') - marker.size())) << file;
   }
@@ -65,7 +65,7 @@ TEST(BadConfiguration, IsRefusedWithItsExactMessage) {
 TEST(GoodConfiguration, IsAccepted) {
   const std::vector<fs::path> good = files(".good.yaml");
   EXPECT_THAT(good, SizeIs(15));
-  for (const fs::path& file : good) EXPECT_EQ(verdict(file, text_of(file)), "accepted") << file;
+  for (const fs::path& file : good) EXPECT_EQ(verdict(file, testdata_text(file)), "accepted") << file;
 }
 
 // Texts that no editor writes. They are not in testdata/, since version control systems would not keep them intact.
@@ -136,7 +136,7 @@ TEST(MutatedConfiguration, IsAcceptedOrRefusedWithAMessageAndNeverCrashes) {
   std::mt19937_64 engine(1);
   std::vector<fs::path> good = files(".good.yaml");
   for (const fs::path& file : good) {
-    const std::string text = text_of(file);
+    const std::string text = testdata_text(file);
     for (int i = 0; i < 1000; ++i) {
       const std::string message = verdict(file, mutated(text, engine));
       (message == "accepted" ? accepted : refused) += 1;

@@ -33,7 +33,7 @@ History read_back(const std::string& bytes) {
 }
 
 // Mostly events as clients cause them, so that completions belong to calls; now and then any event.
-History random_history(Random& random, std::uint64_t events) {
+History random_binary_history(Random& random, std::uint64_t events) {
   History history;
   for (std::uint64_t i = 0; i < events; ++i) {
     Event event = awkward_event(random, i + (random() % 50 == 0 ? random() : 0));
@@ -79,7 +79,7 @@ void expect_same(EventSource& one, EventSource& other) {
 TEST(Binary, LosesNothing) {
   Random random(3);
   for (int round = 0; round < 100; ++round) {
-    const History history = random_history(random, round < 95 ? random() % 100 : 5000);
+    const History history = random_binary_history(random, round < 95 ? random() % 100 : 5000);
     const std::string bytes = written(history, WrittenFormat::binary);
     const History back = read_back(bytes);
     ASSERT_EQ(back, history);
@@ -149,7 +149,7 @@ TEST(Binary, KeepsThatReadsOfNilSayNothing) {
 
 TEST(Binary, IsReadUpToItsLastWholeBlockWhereverItWasCut) {
   Random random(5);
-  const History history = random_history(random, 2500);
+  const History history = random_binary_history(random, 2500);
   const std::string bytes = written(history, WrittenFormat::binary);
   std::size_t most = 0;
   for (std::size_t size = binary::magic.size(); size < bytes.size();
@@ -173,7 +173,7 @@ TEST(Binary, IsReadUpToItsLastWholeBlockWhereverItWasCut) {
 
 TEST(Binary, RefusesDamageWithItsPlace) {
   Random random(5);
-  const std::string bytes = written(random_history(random, 40), WrittenFormat::binary);
+  const std::string bytes = written(random_binary_history(random, 40), WrittenFormat::binary);
   for (std::size_t at = 0; at + binary::block_header_size < bytes.size(); ++at) {
     // The flags; the sizes, where a block that is longer than the file counts as cut off.
     if (at == 8 || (at > 8 && at < 17)) continue;
@@ -195,7 +195,7 @@ TEST(Binary, RefusesDamageWithItsPlace) {
 
 TEST(Binary, GivesOutAllEventsBeforeTheDamage) {
   Random random(5);
-  std::string bytes = written(random_history(random, 30000), WrittenFormat::binary);
+  std::string bytes = written(random_binary_history(random, 30000), WrittenFormat::binary);
   bytes[bytes.size() - 40] = static_cast<char>(bytes[bytes.size() - 40] ^ 4);
   TextBytes source(bytes);
   BinaryStream stream(source, "h");

@@ -84,9 +84,9 @@ EtcdRequest translatable_part(const etcd::Request& request) {
   return part;
 }
 
-class Report {
+class ReportHistory {
  public:
-  explicit Report(std::vector<EtcdRequest>& requests) : requests_(requests) {}
+  explicit ReportHistory(std::vector<EtcdRequest>& requests) : requests_(requests) {}
 
   void find_makers();
   void play();
@@ -134,7 +134,7 @@ class Report {
   std::int64_t absent_left_ = 1'000'000;  // bounds how many reads of absent keys are written
 };
 
-void Report::find_makers() {
+void ReportHistory::find_makers() {
   Seen seen;
   for (EtcdRequest& request : requests_) {
     clients_ = std::max(clients_, request.client + 1);
@@ -159,7 +159,7 @@ void Report::find_makers() {
 }
 
 // Finds the revision of an unanswered request: a read of one of its values tells that of all its changes.
-void Report::locate(EtcdRequest& request, const Seen& seen) {
+void ReportHistory::locate(EtcdRequest& request, const Seen& seen) {
   if (request.error.empty()) return;
   const std::vector<EtcdChange>& changes = request.changes;
   for (const EtcdChange& change : changes) {
@@ -175,7 +175,7 @@ void Report::locate(EtcdRequest& request, const Seen& seen) {
 }
 
 // A revoked lease without a known key may have deleted a key whose put was never answered or read.
-void Report::guess_deletes(const EtcdRequest& revocation) {
+void ReportHistory::guess_deletes(const EtcdRequest& revocation) {
   const auto [begin, end] = unseen_.equal_range(revocation.revoked_lease);
   for (auto unseen = begin; unseen != end; ++unseen) {
     guesses_.push_back({.client = clients_++,
@@ -186,7 +186,7 @@ void Report::guess_deletes(const EtcdRequest& revocation) {
   }
 }
 
-void Report::play() {
+void ReportHistory::play() {
   std::unordered_map<std::string, std::int64_t> leases;  // the lease of each key that exists; 0: none
   Revision more = 0;
   for (auto& [revision, request] : makers_) {
@@ -215,13 +215,13 @@ void Report::play() {
   }
 }
 
-Revision Report::counted(Revision revision) const {
+Revision ReportHistory::counted(Revision revision) const {
   const auto behind =
       std::upper_bound(more_.begin(), more_.end(), std::pair(revision, std::numeric_limits<Revision>::max()));
   return revision + (behind == more_.begin() ? 0 : std::prev(behind)->second);
 }
 
-Revision Report::counted(const std::string& key, Revision modified) const {
+Revision ReportHistory::counted(const std::string& key, Revision modified) const {
   const auto maker = makers_.find(modified);
   const Revision last = counted(modified);
   if (modified == 0 || maker == makers_.end()) return last;
@@ -232,7 +232,7 @@ Revision Report::counted(const std::string& key, Revision modified) const {
 }
 
 // A read in a transaction sees the changes that the transaction made before it.
-Revision Report::seen_at(const EtcdRequest& request, const std::string& key, std::size_t place) const {
+Revision ReportHistory::seen_at(const EtcdRequest& request, const std::string& key, std::size_t place) const {
   const Revision after = counted(request.revision);
   const bool comes_later = std::any_of(request.changes.begin(), request.changes.end(), [&](const EtcdChange& change) {
     return change.key == key && change.place >= place;
@@ -240,7 +240,8 @@ Revision Report::seen_at(const EtcdRequest& request, const std::string& key, std
   return comes_later ? after - static_cast<Revision>(request.changes.size()) : after;
 }
 
-void Report::put(const EtcdRequest& request, std::string f, const std::string& key, Value argument, Value answer) {
+void ReportHistory::put(const EtcdRequest& request, std::string f, const std::string& key, Value argument,
+                        Value answer) {
   const bool answered = request.error.empty();
   Event event{.process = request.client + clients_ * operations_++, .f = std::move(f), .key = key, .value = argument};
   client_names_[event.process] = std::to_string(request.client);
@@ -251,14 +252,14 @@ void Report::put(const EtcdRequest& request, std::string f, const std::string& k
   events_.push_back({request.returned, true, std::move(event)});
 }
 
-void Report::write_read(const EtcdRequest& request, const std::string& key, const Value& value, Revision modified,
-                        Revision at) {
+void ReportHistory::write_read(const EtcdRequest& request, const std::string& key, const Value& value,
+                               Revision modified, Revision at) {
   Map answer{{"value", value}, {"mod_revision", counted(key, modified)}};
   if (request.revision > 0) answer.emplace_back("revision", at);
   put(request, "get", key, Nil(), std::move(answer));
 }
 
-void Report::write_reads(const EtcdRequest& request) {
+void ReportHistory::write_reads(const EtcdRequest& request) {
   for (const EtcdCondition& condition : request.conditions) {
     const auto value = values_.find(Place(condition.key, condition.modified));
     if (condition.modified != 0 && value == values_.end()) continue;
@@ -285,7 +286,7 @@ void Report::write_reads(const EtcdRequest& request) {
   }
 }
 
-void Report::write(const EtcdRequest& request) {
+void ReportHistory::write(const EtcdRequest& request) {
   operations_ = 0;
   Revision revision = counted(request.revision) - static_cast<Revision>(request.changes.size());
   for (const EtcdChange& change : request.changes) {
@@ -296,7 +297,7 @@ void Report::write(const EtcdRequest& request) {
   if (request.error.empty()) write_reads(request);
 }
 
-bool Report::is_of_one_client() const {
+bool ReportHistory::is_of_one_client() const {
   Revision last = 1;
   std::size_t changes = 0;
   for (const EtcdRequest& request : requests_) {
@@ -307,7 +308,7 @@ bool Report::is_of_one_client() const {
   return wanted > changes + 2 + wanted / 4;
 }
 
-History Report::events() {
+History ReportHistory::events() {
   for (const EtcdRequest& request : requests_) write(request);
   for (const EtcdRequest& request : guesses_) write(request);
   std::stable_sort(events_.begin(), events_.end(), [](const Timed& a, const Timed& b) {
@@ -328,7 +329,7 @@ History Report::events() {
 HistoryFile etcd_history(const etcd::Report& recorded, const std::string& file_name) {
   std::vector<EtcdRequest> requests;
   for (const etcd::Request& request : recorded.requests) requests.push_back(translatable_part(request));
-  Report report(requests);
+  ReportHistory report(requests);
   report.find_makers();
   report.play();
   if (!recorded.lacks_requests && report.is_of_one_client()) {

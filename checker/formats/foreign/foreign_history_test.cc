@@ -15,7 +15,7 @@ namespace ordeal::checker {
 namespace {
 
 // "0 invoke write x=5; 0 ok write x=5"
-std::string events_of(HistoryStream& history) {
+std::string foreign_events(HistoryStream& history) {
   std::vector<std::string> events;
   history.for_each([&](const Event& event) {
     const char* const types[] = {"invoke", "ok", "fail", "info"};
@@ -27,21 +27,22 @@ std::string events_of(HistoryStream& history) {
 }
 
 // Or why it cannot be read.
-std::string read(const std::string& text) {
+std::string read_foreign_text(const std::string& text) {
   TextBytes bytes(text);
   try {
-    return events_of(*open_history(bytes, "h", Keyed::automatic));
+    return foreign_events(*open_history(bytes, "h", Keyed::automatic));
   } catch (const FormatError& error) {
     return error.what();
   }
 }
 
-struct Case {
+struct ForeignCase {
   std::string about, text, events;
 };
 
-void expect_each(const std::vector<Case>& cases) {
-  for (const Case& one : cases) EXPECT_EQ(read(one.text), one.events) << one.about << "\n" << one.text;
+void expect_each(const std::vector<ForeignCase>& cases) {
+  for (const ForeignCase& one : cases)
+    EXPECT_EQ(read_foreign_text(one.text), one.events) << one.about << "\n" << one.text;
 }
 
 TEST(ForeignHistories, HaveOtherWordsForTheSame) {
@@ -160,9 +161,10 @@ TEST(ForeignHistories, AreRefusedIfTheirLastLineIsWrongAndNotCut) {
   const std::string call = R"({"process":0,"type":"invoke","f":"read"})",
                     wrong = R"({"process":0,"type":"ok","value":1,})";
   for (const char* end : {"", "\n", "\n\n"}) {
-    EXPECT_TRUE(read(call + "\n" + wrong + end).starts_with("h:2:")) << read(call + "\n" + wrong + end);
+    EXPECT_TRUE(read_foreign_text(call + "\n" + wrong + end).starts_with("h:2:"))
+        << read_foreign_text(call + "\n" + wrong + end);
   }
-  EXPECT_EQ(read(call + "\n" + R"({"process":0,"type":"o)" + "\n"), "0 invoke read nil");
+  EXPECT_EQ(read_foreign_text(call + "\n" + R"({"process":0,"type":"o)" + "\n"), "0 invoke read nil");
 }
 
 TEST(ContinuedProcesses, GetNewNumbersAfterAnOperationOfUnknownFate) {
@@ -170,7 +172,7 @@ TEST(ContinuedProcesses, GetNewNumbersAfterAnOperationOfUnknownFate) {
       "0\t:invoke\t:write\t3\n0\t:info\t:write\t3\n5\t:invoke\t:read\tnil\n0\t:invoke\t:read\tnil\n0\t:ok\t:read\t3\n";
   TextBytes bytes(text);
   const auto history = open_history(bytes, "h");
-  EXPECT_EQ(events_of(*with_new_processes_after_info(*history)),
+  EXPECT_EQ(foreign_events(*with_new_processes_after_info(*history)),
             "0 invoke write 3; 0 info write 3; 5 invoke read nil; 6 invoke read nil; 6 ok read 3");
   TextBytes usual("0\t:invoke\t:write\t3\n0\t:ok\t:write\t3\n0\t:invoke\t:read\tnil\n");
   EXPECT_EQ(with_new_processes_after_info(*open_history(usual, "h")), nullptr);

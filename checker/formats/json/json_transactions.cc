@@ -60,7 +60,7 @@ bool take_number(const char*& at, std::uint64_t& number) {
   return vocabulary.atom(std::string(text));
 }
 
-bool take_scalar(const char*& at, Atom& atom, Vocabulary& vocabulary) {
+bool take_txn_scalar(const char*& at, Atom& atom, Vocabulary& vocabulary) {
   std::uint64_t number = 0;
   std::string_view text;
   if (*at == '"') {
@@ -89,7 +89,7 @@ const char* JsonTransactions::scan_list(const char* at, Vocabulary& vocabulary) 
   lists_.back().begin = elements_.size();
   if (*++at == ']') return at + 1;
   while (true) {
-    if (!take_scalar(at, elements_.emplace_back(), vocabulary)) return nullptr;
+    if (!take_txn_scalar(at, elements_.emplace_back(), vocabulary)) return nullptr;
     ++lists_.back().size;
     if (*at == ']') return at + 1;
     if (*at != ',') return nullptr;
@@ -102,7 +102,7 @@ const char* JsonTransactions::scan_access(const char* at, Vocabulary& vocabulary
   lists_.push_back({.begin = 0, .size = 0});
   if (*at != '[' || !take_kind(++at, access.kind) || *at != ',') return nullptr;
   at = skip_blank(at + 1);
-  if (!take_scalar(at, access.object, vocabulary)) return nullptr;
+  if (!take_txn_scalar(at, access.object, vocabulary)) return nullptr;
   if (*at == ']') return at + 1;
   if (*at != ',') return nullptr;
   at = skip_blank(at + 1);
@@ -110,7 +110,7 @@ const char* JsonTransactions::scan_access(const char* at, Vocabulary& vocabulary
     if (access.kind != Access::Kind::read) return nullptr;
     access.kind = Access::Kind::read_list;
     at = scan_list(at, vocabulary);
-  } else if (!take_scalar(at, access.value, vocabulary)) {
+  } else if (!take_txn_scalar(at, access.value, vocabulary)) {
     return nullptr;
   }
   return at != nullptr && *at == ']' ? at + 1 : nullptr;

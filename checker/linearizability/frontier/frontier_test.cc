@@ -18,7 +18,7 @@ namespace {
 
 using End = FrontierResult::End;
 
-struct Stage {
+struct FrontierStage {
   const char* name;
   FrontierOptions options;
   int said_yes = 0, said_no = 0, dropped = 0, merged = 0, refuted_merged = 0, located = 0;
@@ -33,17 +33,18 @@ class Stages : public testing::TestWithParam<StageCase> {};
 
 TEST_P(Stages, NeverContradictTheBruteForce) {
   constexpr int histories = fewer_if_sanitized(150'000);
-  std::array<Stage, 11> stages = {{{"exact", {.width = 4096, .may_drop = false}},
-                                   {"beam of one", {.width = 1}},
-                                   {"beam of two", {.width = 2}},
-                                   {"without foresight", {.width = 4096, .may_drop = false, .look_ahead = false}},
-                                   {"merged into one", {.width = 1, .may_drop = false, .merge = true}},
-                                   {"merged into two", {.width = 2, .may_drop = false, .merge = true}},
-                                   {"going back", {.width = 1, .go_back = true}},
-                                   {"going back blindly", {.width = 2, .go_back = true, .look_ahead = false}},
-                                   {"behind one return", {.width = 4096, .may_drop = false, .begin_behind = 1}},
-                                   {"behind two returns", {.width = 64, .begin_behind = 2, .look_ahead = false}},
-                                   {"up to the second return", {.width = 4096, .end_behind = 2}}}};
+  std::array<FrontierStage, 11> stages = {
+      {{"exact", {.width = 4096, .may_drop = false}},
+       {"beam of one", {.width = 1}},
+       {"beam of two", {.width = 2}},
+       {"without foresight", {.width = 4096, .may_drop = false, .look_ahead = false}},
+       {"merged into one", {.width = 1, .may_drop = false, .merge = true}},
+       {"merged into two", {.width = 2, .may_drop = false, .merge = true}},
+       {"going back", {.width = 1, .go_back = true}},
+       {"going back blindly", {.width = 2, .go_back = true, .look_ahead = false}},
+       {"behind one return", {.width = 4096, .may_drop = false, .begin_behind = 1}},
+       {"behind two returns", {.width = 64, .begin_behind = 2, .look_ahead = false}},
+       {"up to the second return", {.width = 4096, .end_behind = 2}}}};
   std::mt19937_64 random(11);
   Outline outline;
   FrontierMemory shelves;
@@ -57,7 +58,7 @@ TEST_P(Stages, NeverContradictTheBruteForce) {
         options);
     const bool twin = p.by_brute_force();
     ASSERT_TRUE(outline.lay_out(p.problem()));
-    for (Stage& stage : stages) {
+    for (FrontierStage& stage : stages) {
       Budget budget = ample_budget();
       const FrontierResult result = walk_frontier(outline, shelves, budget, stage.options);
       stage.dropped += result.dropped ? 1 : 0;

@@ -15,7 +15,7 @@
 namespace ordeal::checker {
 namespace {
 
-using Answer = OrderResult::Answer;
+using RevisionAnswer = OrderResult::Answer;
 
 struct Drawn {
   std::uint64_t values, keys, info_percent;
@@ -41,9 +41,9 @@ TEST_P(RevisionsAgainstBruteForce, TheOrderOfRevisionsIsNeverWrong) {
     linearizable += twin ? 1 : 0;
     const CollectedKey key(history, options);
     const OrderResult result = revision_order(key.question());
-    if (result.answer == Answer::not_applicable) continue;
+    if (result.answer == RevisionAnswer::not_applicable) continue;
     ++decided;
-    ASSERT_EQ(result.answer == Answer::linearizable, twin) << json_lines_of(history);
+    ASSERT_EQ(result.answer == RevisionAnswer::linearizable, twin) << json_lines_of(history);
     if (twin) continue;
     const std::optional<std::uint32_t> failure = first_failure_by_order(key.question());
     if (!failure) continue;
@@ -77,7 +77,7 @@ class Lost {
     add(0, EventType::ok, "get", key,
         Map{{"value", std::move(value)}, {"mod_revision", modified}, {"revision", revision}});
   }
-  Answer judge() const {
+  RevisionAnswer judge() const {
     return revision_order(CollectedKey(history_, {.model = ModelName::kv_revisions}).question()).answer;
   }
 
@@ -99,12 +99,12 @@ TEST(RevisionOrder, FindsAPlaceForThousandsOfPutsWithoutAnAnswer) {
     Lost one_too_many = valid, made_later = valid;
     valid.get("k0", 0, puts - 2, puts - 2);
     valid.get("k1", 1, 2, puts - 2);
-    EXPECT_EQ(valid.judge(), Answer::linearizable);
+    EXPECT_EQ(valid.judge(), RevisionAnswer::linearizable);
     one_too_many.get("k0", 0, 2, puts + 2);
-    EXPECT_EQ(one_too_many.judge(), Answer::not_linearizable);
+    EXPECT_EQ(one_too_many.judge(), RevisionAnswer::not_linearizable);
     made_later.get("k0", 0, puts - 2, puts - 2);
     made_later.get("k0", 0, 2, puts - 2);
-    EXPECT_EQ(made_later.judge(), Answer::not_linearizable);
+    EXPECT_EQ(made_later.judge(), RevisionAnswer::not_linearizable);
   }
 }
 
@@ -125,9 +125,9 @@ TEST(RevisionOrder, FindsWhoDeletedAndReplacedWhatReadsSaw) {
       history.get(key, {}, 0, revision + 2);
       revision += 2;
     }
-    EXPECT_EQ(history.judge(), Answer::linearizable);
+    EXPECT_EQ(history.judge(), RevisionAnswer::linearizable);
     history.get("k0", 1, 2, revision);
-    EXPECT_EQ(history.judge(), Answer::not_linearizable);
+    EXPECT_EQ(history.judge(), RevisionAnswer::not_linearizable);
   }
 }
 

@@ -14,7 +14,7 @@
 namespace ordeal::checker {
 namespace {
 
-using Answer = ZonesResult::Answer;
+using ZonesAnswer = ZonesResult::Answer;
 
 Budget unlimited() {
   return {{}, std::chrono::hours(1), std::size_t{1} << 40};
@@ -46,21 +46,21 @@ void compare(const History& history, const LinearizableOptions& options, bool un
   PreparedKey p(history, options);
   Budget budget = unlimited();
   const ZonesResult result = judge_by_zones(p.problem(), budget);
-  if (result.answer == Answer::not_applicable) {
+  if (result.answer == ZonesAnswer::not_applicable) {
     ++counts.not_applicable[result.reason];
     return;
   }
-  ++(result.answer == Answer::linearizable ? counts.valid : counts.invalid);
-  ASSERT_EQ(result.answer == Answer::linearizable, p.by_brute_force(history.size(), most_steps))
+  ++(result.answer == ZonesAnswer::linearizable ? counts.valid : counts.invalid);
+  ASSERT_EQ(result.answer == ZonesAnswer::linearizable, p.by_brute_force(history.size(), most_steps))
       << json_lines_of(history);
-  if (result.answer == Answer::linearizable) return;
+  if (result.answer == ZonesAnswer::linearizable) return;
   ASSERT_LE(result.contradiction.size(), 8U);
   if (unique) {
     expect_contradiction(p.key, result.contradiction, json_lines_of(history));
   }
   const FirstFailing first = first_failing_by_zones(p.problem(), budget);
-  if (first.answer == Answer::not_applicable) return;
-  ASSERT_EQ(first.answer, Answer::not_linearizable) << json_lines_of(history);
+  if (first.answer == ZonesAnswer::not_applicable) return;
+  ASSERT_EQ(first.answer, ZonesAnswer::not_linearizable) << json_lines_of(history);
   std::size_t position = 0;  // position among the history's events
   while (history[position].index != p.key.event_indices[first.position]) ++position;
   ASSERT_FALSE(p.by_brute_force(position + 1, most_steps)) << position << "\n" << json_lines_of(history);
@@ -129,7 +129,7 @@ TEST(Zones, AreNotWrongAboutAnIndeterminateWriteThatHidesAnotherOne) {
   for (const History& history : {hides_4, hides_1}) {
     PreparedKey p(history, {.initial = std::int64_t{0}});
     Budget budget = unlimited();
-    EXPECT_NE(judge_by_zones(p.problem(), budget).answer, Answer::not_linearizable);
+    EXPECT_NE(judge_by_zones(p.problem(), budget).answer, ZonesAnswer::not_linearizable);
     EXPECT_TRUE(p.by_brute_force(history.size(), most_steps));
   }
 }
@@ -140,10 +140,10 @@ TEST(Zones, SayWhichOperationsContradictEachOther) {
       "0 ok write 2; 1 invoke read; 1 ok read 1; 1 invoke read; 1 ok read 2"));
   Budget budget = unlimited();
   const ZonesResult result = judge_by_zones(p.problem(), budget);
-  ASSERT_EQ(result.answer, Answer::not_linearizable);
+  ASSERT_EQ(result.answer, ZonesAnswer::not_linearizable);
   EXPECT_EQ(result.contradiction, (std::vector<std::uint32_t>{0, 2, 3, 4, 5}));
   EXPECT_EQ(first_failing_by_zones(p.problem(), budget).position, 9U);
-  EXPECT_EQ(first_failing_by_zones(p.problem(), budget, 9).answer, Answer::linearizable);
+  EXPECT_EQ(first_failing_by_zones(p.problem(), budget, 9).answer, ZonesAnswer::linearizable);
 }
 
 TEST(Zones, KeepTheMemoryLimitAndSayThatTheyMet) {
@@ -154,7 +154,7 @@ TEST(Zones, KeepTheMemoryLimitAndSayThatTheyMet) {
   EXPECT_LE(judged.bytes, 24 * p.operations.size());
   Budget small({}, std::chrono::hours(1), judged.bytes / 4);
   const ZonesResult refused = judge_by_zones(p.problem(), small);
-  EXPECT_EQ(refused.answer, Answer::not_applicable);
+  EXPECT_EQ(refused.answer, ZonesAnswer::not_applicable);
   EXPECT_EQ(refused.exceeded, Budget::Exceeded::memory);
 }
 

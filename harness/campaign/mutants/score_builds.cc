@@ -92,13 +92,13 @@ ScoredPlan scored_plan(const std::string& name, const Mutant& mutant, const Scor
 }
 
 // What is measured: each build has one trial per seed, under the build's name.
-struct Experiment {
+struct ScoredExperiment {
   std::vector<Mutant> builds;
   std::vector<MutantSeed> trials;
 };
 
-Experiment experiment_of(const ScoreRequest& flags, Seconds budget, TestImporter& importer) {
-  Experiment experiment;
+ScoredExperiment experiment_of(const ScoreRequest& flags, Seconds budget, TestImporter& importer) {
+  ScoredExperiment experiment;
   std::set<std::string> all_plans(flags.plans.begin(), flags.plans.end());
   const auto add = [&](Mutant build, const fs::path& binary, std::vector<std::string> plans) {
     if (std::ranges::count(experiment.builds, build.name, &Mutant::name) > 0) {

@@ -97,7 +97,7 @@ RunScore alive(double load) {
   return outcome;
 }
 
-RunScore ended(Detection end, const std::string& by, double length, Verdict verdict = Verdict::invalid) {
+RunScore ended_run(Detection end, const std::string& by, double length, Verdict verdict = Verdict::invalid) {
   return {.end = end,
           .verdict = verdict,
           .by = by,
@@ -115,7 +115,7 @@ SeedScore seed(const std::vector<RunScore>& runs) {
 TEST(SeedScore, IsDecidedByTheFirstRunThatIsNotUndecided) {
   SeedScore score;
   EXPECT_FALSE(add_run(score, alive(20)));
-  EXPECT_TRUE(add_run(score, ended(Detection::killed, "set", 7)));
+  EXPECT_TRUE(add_run(score, ended_run(Detection::killed, "set", 7)));
   EXPECT_EQ(score.status, MutantStatus::killed);
   EXPECT_EQ(score.by, "set");
   EXPECT_EQ(score.runs, 2);
@@ -138,11 +138,11 @@ TEST(SeedScore, GivesEveryRunASeedOfItsOwn) {
 }
 
 TEST(MutantScore, IsKilledOnlyWhenEverySeedKilledIt) {
-  const SeedScore killed_5 = seed({ended(Detection::killed, "linearizable", 5)});
-  const SeedScore killed_9 = seed({ended(Detection::killed, "linearizable", 9)});
-  const SeedScore killed_7 = seed({ended(Detection::killed, "counter", 7)});
+  const SeedScore killed_5 = seed({ended_run(Detection::killed, "linearizable", 5)});
+  const SeedScore killed_9 = seed({ended_run(Detection::killed, "linearizable", 9)});
+  const SeedScore killed_7 = seed({ended_run(Detection::killed, "counter", 7)});
   const SeedScore survived = seed({alive(20), alive(20)});
-  const SeedScore broken = seed({ended(Detection::broken, "", 3, Verdict::unavailable)});
+  const SeedScore broken = seed({ended_run(Detection::broken, "", 3, Verdict::unavailable)});
   const struct {
     std::string about;
     std::vector<SeedScore> seeds;
@@ -178,10 +178,10 @@ TEST(ControlScore, IsTheWorstVerdictOfItsRuns) {
   const auto status = [](const std::vector<SeedScore>& seeds) { return control_score("clean", seeds).status; };
   EXPECT_EQ(status({seed({alive(20)}), seed({alive(20)})}), "valid");
   EXPECT_EQ(status({seed({alive(20), unknown, alive(20)})}), "unknown");
-  EXPECT_EQ(status({seed({unknown}), seed({ended(Detection::killed, "liveness", 2, Verdict::unavailable)})}),
+  EXPECT_EQ(status({seed({unknown}), seed({ended_run(Detection::killed, "liveness", 2, Verdict::unavailable)})}),
             "unavailable");
-  EXPECT_EQ(status({seed({ended(Detection::broken, "", 2, Verdict::unavailable)})}), "unavailable");
-  EXPECT_EQ(status({seed({ended(Detection::failed, "", 2, Verdict::valid)})}), "harness-failure");
+  EXPECT_EQ(status({seed({ended_run(Detection::broken, "", 2, Verdict::unavailable)})}), "unavailable");
+  EXPECT_EQ(status({seed({ended_run(Detection::failed, "", 2, Verdict::valid)})}), "harness-failure");
 }
 
 TEST(Scores, ExitWithZeroOnlyWhenEverythingWasKilledAndNoControlRaisedAnAlarm) {

@@ -17,7 +17,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-struct Finished {
+struct FinishedCheck {
   int exit_code = -1;
   std::string out;  // standard output and errors
 };
@@ -38,12 +38,12 @@ class OrdealCheck : public testing::Test {
   void TearDown() override { fs::remove_all(folder_); }
 
   // `flags` are words that need no quotes in a shell, or that stand in quotes.
-  Finished check(const std::string& name, const std::string& text, const std::string& flags) {
+  FinishedCheck check(const std::string& name, const std::string& text, const std::string& flags) {
     fs::create_directories((folder_ / name).parent_path());
     std::ofstream(folder_ / name, std::ios::binary) << text;
     const std::string command = fmt::format("{} check {} '{}' 2>&1", ORDEAL_PROGRAM, flags, (folder_ / name).string());
     FILE* pipe = ::popen(command.c_str(), "r");
-    Finished finished;
+    FinishedCheck finished;
     std::array<char, 4096> piece{};
     while (const std::size_t size = std::fread(piece.data(), 1, piece.size(), pipe)) {
       finished.out.append(piece.data(), size);
@@ -63,7 +63,7 @@ class OrdealCheck : public testing::Test {
   void expect_each(const std::vector<Case>& cases) {
     for (const Case& c : cases) {
       SCOPED_TRACE(c.about);
-      const Finished finished = check("log", c.events, c.flags);
+      const FinishedCheck finished = check("log", c.events, c.flags);
       EXPECT_EQ(finished.exit_code, c.exit_code) << finished.out;
       EXPECT_NE(finished.out.find(c.said), std::string::npos) << finished.out;
     }
@@ -330,7 +330,7 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.about);
-    const Finished finished = check("history.edn", c.events.empty() ? "" : edn(c.events), c.flags);
+    const FinishedCheck finished = check("history.edn", c.events.empty() ? "" : edn(c.events), c.flags);
     EXPECT_EQ(finished.exit_code, c.exit_code) << finished.out;
     EXPECT_NE(finished.out.find(c.said), std::string::npos) << finished.out;
   }
@@ -460,7 +460,7 @@ TEST_F(OrdealCheck, MergesOneFilePerClient) {
     std::ofstream(folder_ / "a") << fmt::format(fmt::runtime(format), "write", 2, 3, 4);
     std::ofstream(folder_ / "b") << fmt::format(fmt::runtime(format), "write", 1, 1, 2);
     for (const int read : {1, 2}) {
-      const Finished finished = check("c", fmt::format(fmt::runtime(format), "read", read, 5, 6), others);
+      const FinishedCheck finished = check("c", fmt::format(fmt::runtime(format), "read", read, 5, 6), others);
       EXPECT_EQ(finished.exit_code, 2 - read) << format << finished.out;
       EXPECT_EQ(check(".", "", "").exit_code, 2 - read) << "the directory of " << format;
     }
@@ -585,7 +585,7 @@ TEST_F(OrdealCheck, ChecksEachWorkloadOfAMixedRunByItself) {
         R"(1 invoke read nil :key "register.0"; 1 ok read {} :key "register.0")",
         read));
   };
-  const Finished valid = check("history.edn", mixed(3), "");
+  const FinishedCheck valid = check("history.edn", mixed(3), "");
   EXPECT_EQ(valid.exit_code, 0) << valid.out;
   EXPECT_NE(valid.out.find("model set"), std::string::npos) << valid.out;
   EXPECT_EQ(check("history.edn", mixed(4), "").exit_code, 1);
@@ -612,7 +612,7 @@ TEST_F(OrdealCheck, LeavesOpenWhatDependsOnLinesThatContradictTheirTimes) {
 {"process":1,"type":"invoke","f":"read","time":300}
 {"process":1,"type":"ok","f":"read","value":1,"time":400}
 )";
-  const Finished finished = check("history.jsonl", logs, "");
+  const FinishedCheck finished = check("history.jsonl", logs, "");
   EXPECT_EQ(finished.exit_code, 2) << finished.out;
   EXPECT_NE(finished.out.find("event 5 completed before event 2 was invoked"), std::string::npos) << finished.out;
   const std::string hidden =
@@ -637,7 +637,7 @@ TEST_F(OrdealCheck, LeavesOpenWhatDependsOnLinesThatContradictTheirTimes) {
 }
 
 TEST_F(OrdealCheck, SaysTheSameInJson) {
-  const Finished finished =
+  const FinishedCheck finished =
       check("history.edn", edn("0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{}"), "--json");
   EXPECT_EQ(finished.exit_code, 1);
   for (const char* part : {R"("verdict":"invalid")", R"("model":"set")", R"("promise":"linearizable: )",

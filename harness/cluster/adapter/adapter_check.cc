@@ -69,7 +69,7 @@ AdapterPlace place(const OddNode& node) {
 }
 
 // Sends calls for all operations in one write.
-void ask(AdapterDialogue& adapter, const Ids& ids, const OddNode& node, std::chrono::milliseconds timeout) {
+void ask_adapter(AdapterDialogue& adapter, const Ids& ids, const OddNode& node, std::chrono::milliseconds timeout) {
   AdapterPlace at = place(node);
   if (!adapter.abilities().reads.empty()) at.read_mode = adapter.abilities().reads.front();
   std::string lines;
@@ -133,7 +133,7 @@ void require_none_ok(const Answers& answers, const char* since, bool replied = f
 void serves_on_after(AdapterDialogue& adapter, Oddity oddity, std::int64_t calls, std::chrono::milliseconds timeout,
                      const char* what, const std::string& when) {
   const OddNode odd(oddity), refusing(Oddity::refuses);
-  ask(adapter, numbers(1, calls), odd, timeout);
+  ask_adapter(adapter, numbers(1, calls), odd, timeout);
   Answers answers;
   const auto until = Clock::now() + timeout + grace;
   while (std::ssize(answers) < calls) {
@@ -142,7 +142,7 @@ void serves_on_after(AdapterDialogue& adapter, Oddity oddity, std::int64_t calls
     answers.emplace(answer->id, *answer);
   }
   require_none_ok(answers, what, /*replied=*/oddity == Oddity::babbles);
-  ask(adapter, {1000}, refusing, 2000ms);
+  ask_adapter(adapter, {1000}, refusing, 2000ms);
   require_all({1000}, hear(adapter, {1000}, Clock::now() + 2s + grace, true), when);
 }
 
@@ -160,7 +160,7 @@ void answers_once(AdapterDialogue& adapter) {
   Ids ids;
   for (std::int64_t i = 1; i <= 200; ++i) ids.push_back(i % 10 == 0 ? (std::int64_t{1} << 53) - i : i * 3);
   std::shuffle(ids.begin(), ids.end(), std::mt19937_64(1));
-  ask(adapter, ids, node, 2000ms);
+  ask_adapter(adapter, ids, node, 2000ms);
   const Answers answers = hear(adapter, ids, Clock::now() + 2s + grace);
   require_all(ids, answers, "sent 200 concurrent requests for a node that refuses connections");
   require_none_ok(answers, "the node refuses connections");
@@ -172,8 +172,8 @@ void answers_once(AdapterDialogue& adapter) {
 
 void waits_for_one_without_delay_of_others(AdapterDialogue& adapter) {
   const OddNode silent(Oddity::silent), refusing(Oddity::refuses);
-  ask(adapter, numbers(1, 40), silent, 4000ms);
-  ask(adapter, numbers(101, 20), refusing, 2000ms);
+  ask_adapter(adapter, numbers(1, 40), silent, 4000ms);
+  ask_adapter(adapter, numbers(101, 20), refusing, 2000ms);
   Answers answers;
   const auto until = Clock::now() + 3s;  // at that time the calls to silent nodes are still waiting
   while (!holds(answers, numbers(101, 20))) {
@@ -218,7 +218,7 @@ void survives_rubbish(AdapterDialogue& adapter) {
     adapter.write(std::string(line) + "\n");
   }
   adapter.write("{\"more\":\"" + std::string(300'000, 'x') + "\"}\n");
-  ask(adapter, {1000}, node, 2000ms);
+  ask_adapter(adapter, {1000}, node, 2000ms);
   while (const auto line = adapter.read(Clock::now() + 2s + grace)) {
     const auto parsed = parse_answer(*line);  // what it says to invalid input does not matter
     const auto* answer = std::get_if<AdapterResponse>(&parsed);
@@ -236,13 +236,13 @@ void is_not_confused_by_repeats_and_new_fields(AdapterDialogue& adapter) {
   line.insert(1, "\"later\":{\"invented\":[true]},");
   adapter.write(line + line);
   require_all({1}, hear(adapter, {1}, Clock::now() + 1s + grace), "sent the same request twice, with an unknown field");
-  ask(adapter, {2}, node, 1000ms);
+  ask_adapter(adapter, {2}, node, 1000ms);
   require_all({2}, hear(adapter, {2}, Clock::now() + 1s + grace, true), "sent a new request after a duplicate request");
 }
 
 void ends_with_its_input(AdapterDialogue& adapter) {
   const OddNode silent(Oddity::silent);
-  ask(adapter, numbers(1, 5), silent, 60s);
+  ask_adapter(adapter, numbers(1, 5), silent, 60s);
   if (!adapter.ends_within(5s)) {
     throw BrokenPromise(
         "the adapter was still running 5 s after its standard input was closed with 5 requests pending");

@@ -264,7 +264,7 @@ TEST_F(GrpcClient, AppliesRulesOnlyToWhatTheServerSent) {
   EXPECT_EQ(result_of(client.ask({"write", "reject", 7})), "fail busy");
   EXPECT_EQ(result_of(client.ask({"write", "late", 7}, brief_timeout)), "info timeout");
   EXPECT_EQ(result_of(client.ask(get_k)), "ok nil");
-  EXPECT_THAT(result_of(client.ask({"write", "crash", 7})), testing::AnyOf("info closed", "info reset"));
+  EXPECT_THAT(result_of(client.ask({"write", "crash", 7})), ::testing::AnyOf("info closed", "info reset"));
   const RefusingPort nobody;
   ClientOptions refused = options();
   refused.address = nobody.address();
@@ -289,7 +289,7 @@ TEST(KeyMapping, GivesEachKeyItsOwnStableKeyInTheFormat) {
     for (const char* key :
          {"7", "07", "-7", "1.11", "11.1", "111", "1z2e11", "a", "A", "é", "1000000000", "1000000001"}) {
       const std::string mapped = mapped_key(key, format);
-      EXPECT_THAT(mapped, testing::MatchesRegex(format == KeyFormat::integer ? "[1-9][0-9]{0,9}" : "[0-9a-z]+"));
+      EXPECT_THAT(mapped, ::testing::MatchesRegex(format == KeyFormat::integer ? "[1-9][0-9]{0,9}" : "[0-9a-z]+"));
       EXPECT_EQ(mapped_key(key, format), mapped);
       EXPECT_TRUE(seen.insert(mapped).second) << key;
     }
@@ -316,7 +316,8 @@ TEST(PaddedValues, KeepTheirNumberAtEverySizeAndShowCorruption) {
       EXPECT_EQ(text.size(), bytes);
       EXPECT_EQ(history_value(text), checker::Value(number));
       text[bytes / 2] = '-';
-      EXPECT_THAT(history_value(text).get_if<std::string>(), testing::Pointee(::testing::SizeIs(testing::Lt(600U))));
+      EXPECT_THAT(history_value(text).get_if<std::string>(),
+                  ::testing::Pointee(::testing::SizeIs(::testing::Lt(600U))));
     }
   }
 }

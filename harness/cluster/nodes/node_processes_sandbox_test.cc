@@ -86,7 +86,7 @@ std::string file_of(const FakeCluster& cluster, const std::string& node) {
 }
 
 // The nodes whose exits were counted as their own doing.
-std::vector<std::string> unexpected_exits(const FakeCluster& cluster) {
+std::vector<std::string> unexpected_exits_in_sandbox(const FakeCluster& cluster) {
   std::vector<std::string> found;
   for (const NodeExit& exit : cluster.processes->exits())
     if (!exit.expected) found.push_back(exit.node + ": " + exit.status);
@@ -114,7 +114,7 @@ TEST_F(NodeProcessesInSandbox, APowerFailureTakesWhatWasNotSyncedAndNothingElse)
     cluster.processes->await_ready(long_enough);
     cluster.tell("n1", "/append/again");
     EXPECT_EQ(file_of(cluster, "n1"), "safeagain");
-    EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
+    EXPECT_THAT(unexpected_exits_in_sandbox(cluster), SizeIs(0));
   });
 }
 
@@ -135,9 +135,9 @@ TEST_F(NodeProcessesInSandbox, ANodeThatEndsAfterAnErrorOfItsDiskIsRightAndIsSta
       EXPECT_THAT(evidence.note, HasSubstr("n1 exited after the error: exit status 5"));
       cluster.processes->await_ready(long_enough);
     }
-    EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
+    EXPECT_THAT(unexpected_exits_in_sandbox(cluster), SizeIs(0));
     cluster.tell("n2", "/exit/5");  // without an error of the disk, the exit is the node's own doing
-    EXPECT_TRUE(await([&] { return unexpected_exits(cluster).size() == 1; }));
+    EXPECT_TRUE(await([&] { return unexpected_exits_in_sandbox(cluster).size() == 1; }));
   });
 }
 
@@ -155,7 +155,7 @@ TEST_F(NodeProcessesInSandbox, ANodeThatExitsOnlyAfterItsDiskErrorHasHealedIsRes
     EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "exit status 5");
     EXPECT_EQ(disks->act(), std::chrono::steady_clock::time_point::max());
     EXPECT_EQ(cluster.processes->end_of("n1"), std::nullopt);
-    EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
+    EXPECT_THAT(unexpected_exits_in_sandbox(cluster), SizeIs(0));
   });
 }
 
@@ -174,7 +174,7 @@ TEST_F(NodeProcessesInSandbox, ANodeWhoseFirstSyncFailsIsExpectedToEndHoweverEar
       EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "exit status 3");
     }
     EXPECT_THAT(cluster.processes->exits(), SizeIs(lives));
-    EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
+    EXPECT_THAT(unexpected_exits_in_sandbox(cluster), SizeIs(0));
   });
 }
 
@@ -207,7 +207,7 @@ TEST_F(NodeProcessesInSandbox, ACrashLoopKillsANodeAfterEachStartKnowsWhetherItW
     EXPECT_THAT(healed.counts, Contains(Pair("nodes_started", 3)));
     EXPECT_THAT(healed.note, HasSubstr("n1 was killed 2 times after restarting"));
     nodes.await_ready(long_enough);
-    EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
+    EXPECT_THAT(unexpected_exits_in_sandbox(cluster), SizeIs(0));
   });
 }
 
@@ -254,7 +254,7 @@ TEST_F(NodeProcessesInSandbox, AWipedNodeComesBackWithWhatIsMadeForItsFirstStart
     EXPECT_EQ(file_of(cluster, "n1"), "");
     EXPECT_TRUE(std::filesystem::exists(cluster.processes->data_folder("n1") / "made"));
     EXPECT_EQ(file_of(cluster, "n2"), "safe");
-    EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
+    EXPECT_THAT(unexpected_exits_in_sandbox(cluster), SizeIs(0));
   });
 }
 
@@ -284,7 +284,7 @@ void upgrade_nodes() {
   EXPECT_EQ(file_of(cluster, "n3"), "n3") << "and keeps its data";
   EXPECT_THAT(upgrades->heal(1).counts, Contains(Pair("nodes_turned_back", 2)));
   for (const char* node : {"n1", "n2", "n3"}) EXPECT_EQ(seen(node), " 0");
-  EXPECT_THAT(unexpected_exits(cluster), SizeIs(0));
+  EXPECT_THAT(unexpected_exits_in_sandbox(cluster), SizeIs(0));
 }
 
 TEST_F(NodeProcessesInSandbox, ARollTurnsNodesIntoTheOtherVersionAndBack) {

@@ -83,7 +83,7 @@ TEST_F(AskedNode, ThatIsSilentIsNotWaitedForLongerThanAsked) {
   EXPECT_EQ(by_tcp("${ip}:8100", "GET /status HTTP/1.0\r\n\r\n", milliseconds(200)).error, "no response within 200 ms");
 }
 
-ProbeResponse answered(int status, const std::string& body) {
+ProbeResponse probe_response(int status, const std::string& body) {
   ProbeResponse answer;
   answer.status = status;
   answer.body = body;
@@ -91,7 +91,7 @@ ProbeResponse answered(int status, const std::string& body) {
 }
 
 TEST(WhyNot, SaysWhatTheAnswerLacks) {
-  const ProbeResponse answer = answered(204, "mode: leader");
+  const ProbeResponse answer = probe_response(204, "mode: leader");
   ProbeResponse refused;
   refused.error = "connection refused";
   EXPECT_EQ(why_not(answer, 204, ""), "");
@@ -99,7 +99,7 @@ TEST(WhyNot, SaysWhatTheAnswerLacks) {
   EXPECT_EQ(why_not(answer, 0, "mode: (leader|follower)"), "");
   EXPECT_EQ(why_not(answer, 200, ""), "returned status 204 instead of 200: mode: leader");
   EXPECT_EQ(why_not(answer, 204, "^leader"), "the response does not match ^leader: mode: leader");
-  EXPECT_EQ(why_not(answered(500, "x"), 0, ""), "returned status 500 instead of 2xx: x");
+  EXPECT_EQ(why_not(probe_response(500, "x"), 0, ""), "returned status 500 instead of 2xx: x");
   EXPECT_EQ(why_not(refused, 0, ""), "connection refused");
 }
 

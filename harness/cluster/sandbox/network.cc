@@ -30,11 +30,11 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr int loopback = 1;       // the kernel's index for lo in every namespace
-constexpr int eth0 = 2;           // our index in a node's namespace
-constexpr int bridge = 2;         // our index in the harness' namespace
-constexpr int first_port = 1000;  // index of the bridge's ports: node 1 has 1001
-constexpr int most_nodes = 250;   // a /24 network has 254 addresses
+constexpr int loopback = 1;            // the kernel's index for lo in every namespace
+constexpr int eth0 = 2;                // our index in a node's namespace
+constexpr int bridge = 2;              // our index in the harness' namespace
+constexpr int first_port = 1000;       // index of the bridge's ports: node 1 has 1001
+constexpr int max_subnet_nodes = 250;  // a /24 network has 254 addresses
 constexpr std::uint8_t prefix = 24;
 
 // With link-local IPv6 addresses, nodes could bypass a partition of IPv4. A kernel without IPv6 has no such file.
@@ -116,7 +116,7 @@ std::string Network::harness_address() {
 
 Network::Network(int node_count) {
   assert(in_own_network());  // never change the network of the machine itself
-  assert(node_count >= 1 && node_count <= most_nodes);
+  assert(node_count >= 1 && node_count <= max_subnet_nodes);
   try {
     forbid_ipv6_on_new_links();
     // Clients that connect for each request would otherwise run out of ports within a minute.

@@ -11,7 +11,7 @@
 namespace ordeal::harness {
 namespace {
 
-std::string name_of(const Refusal& refusal) {
+std::string refused_step(const Refusal& refusal) {
   switch (refusal.step) {
     case SandboxStep::create_namespaces:
       return refusal.user_namespace ? "create user, mount, PID, network, UTS and IPC namespaces"
@@ -47,7 +47,7 @@ std::optional<std::string> forbidding_limit(const SysctlReader& sysctl, bool use
   return zero == limits.end() ? std::nullopt : std::optional<std::string>(*zero);
 }
 
-std::string cure_of(const Refusal& refusal, const SysctlReader& sysctl) {
+std::string refusal_hint(const Refusal& refusal, const SysctlReader& sysctl) {
   const bool user = refusal.user_namespace;
   const std::string or_sudo = user ? ", or run with sudo" : "";
   if (refusal.step == SandboxStep::bind_hosts && refusal.error == ENOENT) return "create it: sudo touch /etc/hosts";
@@ -85,8 +85,8 @@ std::optional<std::string> read_sysctl(const std::string& name) {
 }
 
 SandboxError explain(const Refusal& refusal, const SysctlReader& sysctl) {
-  return SandboxError(fmt::format("sandbox: cannot {}: {}", name_of(refusal), std::strerror(refusal.error)),
-                      cure_of(refusal, sysctl));
+  return SandboxError(fmt::format("sandbox: cannot {}: {}", refused_step(refusal), std::strerror(refusal.error)),
+                      refusal_hint(refusal, sysctl));
 }
 
 }  // namespace ordeal::harness

@@ -13,7 +13,7 @@ using checker::Event;
 using checker::EventType;
 using std::chrono::nanoseconds;
 
-constexpr std::size_t most_nodes = 250;
+constexpr std::size_t max_digest_nodes = 250;
 
 }  // namespace
 
@@ -36,7 +36,7 @@ void HistoryDigest::observe(const Event& event) {
     groups_.push_back({event.time, checker::group_in(event.value)});
   ++events_;
   end_ = std::max(end_, event.time);
-  if (!event.node.empty() && nodes_.size() < most_nodes) nodes_.insert(event.node);
+  if (!event.node.empty() && nodes_.size() < max_digest_nodes) nodes_.insert(event.node);
   if (event.process == checker::nemesis_process) {
     faults_.observe(event);
     observe_leader(event);

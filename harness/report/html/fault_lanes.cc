@@ -23,7 +23,7 @@ std::string style_of(const std::string& kind) {
 }
 
 // A label that fits on a bar. It names what was struck only if that is short; the tooltip and the table always do.
-std::string label_of(const FaultSpan& span, bool narrow) {
+std::string lane_label(const FaultSpan& span, bool narrow) {
   if (narrow) return elided(span.kind, 18);
   const bool short_enough = !span.struck.empty() && columns_of(span.struck) <= 18;
   std::string label = elided(span.fault, 32) + (short_enough ? " · " + span.struck : "");
@@ -60,7 +60,7 @@ FaultLanes::Bar FaultLanes::bar_of(const FaultSpan& span) const {
   bar.height = bar_height;
   bar.effect = span.effect;
   bar.style = style_of(span.kind) + (span.effect ? "" : " without-effect");
-  bar.label = label_of(span, frame_.is_narrow());
+  bar.label = lane_label(span, frame_.is_narrow());
   bar.tooltip = tooltip_of(span, frame_.end);
   return bar;
 }

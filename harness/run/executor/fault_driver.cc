@@ -23,7 +23,7 @@ bool names_targets(const script::Inject& step) {
 }
 
 // A fault's own settings, such as "isolate-one", would be untrue of a step that names its targets.
-std::string label_of(const script::Inject& step) {
+std::string fault_label(const script::Inject& step) {
   if (step.is_stall) return "stall";
   return names_targets(step) ? nemesis::kind_of(step.fault) : nemesis::to_string(step.fault);
 }
@@ -54,7 +54,7 @@ checker::Event history_event(const FaultState& fault, std::optional<std::chrono:
   const script::Inject& step = fault.step;
   checker::Event event = fault_event({.id = fault.id, .fault = step.fault},
                                      fault.phase == FaultState::Phase::healed ? "healed" : "injected", fault.aim,
-                                     fault.evidence, began, label_of(step));
+                                     fault.evidence, began, fault_label(step));
   if (fault.phase == FaultState::Phase::skipped) return event;
   checker::Map fields = *event.value.get_if<checker::Map>();
   if (!step.during.empty()) fields.emplace_back("during", step.during);
@@ -84,7 +84,8 @@ bool is_request_to_target(const nemesis::Fault& fault) {
 }
 
 std::string to_string(const FaultState& fault) {
-  return label_of(fault.step) + (fault.aim.nodes.empty() ? "" : fmt::format(" ({})", fmt::join(fault.aim.nodes, ", ")));
+  return fault_label(fault.step) +
+         (fault.aim.nodes.empty() ? "" : fmt::format(" ({})", fmt::join(fault.aim.nodes, ", ")));
 }
 
 FaultDriver::FaultDriver(Environment environment)

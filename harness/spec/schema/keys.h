@@ -101,7 +101,8 @@ class Keys {
 
 std::string yaml_block(const YamlEntries& lines, std::string_view prefix = "");  // indented, each after a newline
 
-ValueType<std::string> a_string(std::function<std::string(const Setting&)> read = text_of);
+ValueType<std::string> a_string();
+ValueType<std::string> a_string(std::function<std::string(const Setting&)> read);
 ValueType<bool> a_boolean();
 ValueType<std::int64_t> an_integer(std::int64_t least, std::int64_t most, std::string_view why_most = {});
 ValueType<std::uint64_t> a_seed();

@@ -12,30 +12,29 @@ namespace {
 
 using namespace std::chrono_literals;
 using script::Inject;
-using script::Script;
 
-Script twenty_faults() {
-  Script script{.settings = {}, .has_load = true};
+script::Script twenty_faults() {
+  script::Script script{.settings = {}, .has_load = true};
   for (int i = 1; i <= 20; ++i)
     script.steps.push_back({Inject{.fault = nemesis::Kill{}, .at = i * 1s, .duration = 2s}});
   return script;
 }
 
-const Inject& fault_at(const Script& script, std::size_t index) {
+const Inject& fault_at(const script::Script& script, std::size_t index) {
   return std::get<Inject>(script.steps.at(index).action);
 }
 
-bool has_fault(const Script& script, std::chrono::seconds at) {
+bool has_fault(const script::Script& script, std::chrono::seconds at) {
   return std::ranges::any_of(script.steps, [&](const auto& step) { return std::get<Inject>(step.action).at == at; });
 }
 
-Script script_of(const std::string& yaml) {
+script::Script script_of(const std::string& yaml) {
   return script::parse_scenario("name: x\ndescription: y\n" + yaml, "x.yaml", "raftd").script;
 }
 
 TEST(Minimize, KeepsOnlyTheFaultsAndSettingsThatTheFailureNeeds) {
   int tests = 0;
-  const Script small = minimize(twenty_faults(), [&](const Script& script, const std::string&) {
+  const script::Script small = minimize(twenty_faults(), [&](const script::Script& script, const std::string&) {
     ++tests;
     return has_fault(script, 3s) && has_fault(script, 16s) && script.settings.clients >= 4;
   });
@@ -50,20 +49,22 @@ TEST(Minimize, KeepsOnlyTheFaultsAndSettingsThatTheFailureNeeds) {
 
 TEST(Minimize, RemovesSingleStepsUntilNoneIsLeftThatCanGo) {
   // A fault can go only when all later ones have gone, which takes one pass for each.
-  const Script small = remove_single_steps(twenty_faults(), [](const Script& script, const std::string&) {
+  const script::Script small = remove_single_steps(twenty_faults(), [](const script::Script& script,
+                                                                       const std::string&) {
     return script.steps.size() >= 2 && fault_at(script, script.steps.size() - 1).at == std::ssize(script.steps) * 1s;
   });
   EXPECT_EQ(small.steps.size(), 2U);
 }
 
 TEST(Minimize, MovesTheLastFaultsBeforeTheFailureToTheStartAndLowersTheRate) {
-  Script plan = twenty_faults();
+  script::Script plan = twenty_faults();
   plan.steps[13].text = plan.steps[14].text = "needed";
   plan.steps.push_back({script::Await{script::Elapsed{60s}}});
-  const Script cheap = make_cheaper(up_to_time(plan, 15500ms), [](const Script& script, const std::string&) {
-    const auto is_needed = [](const script::Step& step) { return step.text == "needed"; };
-    return std::ranges::count_if(script.steps, is_needed) == 2 && script.settings.rate != 50;
-  });
+  const script::Script cheap =
+      make_cheaper(up_to_time(plan, 15500ms), [](const script::Script& script, const std::string&) {
+        const auto is_needed = [](const script::Step& step) { return step.text == "needed"; };
+        return std::ranges::count_if(script.steps, is_needed) == 2 && script.settings.rate != 50;
+      });
   ASSERT_EQ(cheap.steps.size(), 3U);
   EXPECT_EQ(fault_at(cheap, 1).at, 1500ms);
   EXPECT_EQ(script::awaited<script::Elapsed>(cheap.steps[2])->duration, 2s);
@@ -73,7 +74,7 @@ TEST(Minimize, MovesTheLastFaultsBeforeTheFailureToTheStartAndLowersTheRate) {
 TEST(Minimize, ReturnsTheSmallestScriptSoFarWhenTheTimeIsUp) {
   for (const std::size_t tests : {0U, 1U, 2U}) {
     std::size_t done = 0;
-    const Script small = minimize(twenty_faults(), [&](const Script&, const std::string&) {
+    const script::Script small = minimize(twenty_faults(), [&](const script::Script&, const std::string&) {
       return done++ < tests ? std::optional(true) : std::nullopt;
     });
     EXPECT_EQ(small.steps.size(), 20 - 10 * tests);
@@ -83,14 +84,15 @@ TEST(Minimize, ReturnsTheSmallestScriptSoFarWhenTheTimeIsUp) {
 
 TEST(Minimize, TargetsASingleNodeWithoutATriggerWhereThatIsEnough) {
   using nemesis::NodeChoice;
-  const Script wide{.settings = {},
-                    .has_load = true,
-                    .steps = {{Inject{.fault = nemesis::Kill{{NodeChoice::all}}, .at = 1s, .when = nemesis::Trigger{}}},
-                              {Inject{.fault = nemesis::Partition{}, .at = 2s}}}};
-  const auto killed = [](const Script& script) {
+  const script::Script wide{
+      .settings = {},
+      .has_load = true,
+      .steps = {{Inject{.fault = nemesis::Kill{{NodeChoice::all}}, .at = 1s, .when = nemesis::Trigger{}}},
+                {Inject{.fault = nemesis::Partition{}, .at = 2s}}}};
+  const auto killed = [](const script::Script& script) {
     return std::get<nemesis::Kill>(fault_at(script, 0).fault).selector.target;
   };
-  const Script small = minimize(wide, [&](const Script& script, const std::string&) {
+  const script::Script small = minimize(wide, [&](const script::Script& script, const std::string&) {
     return script.steps.size() == 2 && killed(script) != NodeChoice::leader;
   });
   EXPECT_EQ(killed(small), NodeChoice::one);
@@ -99,8 +101,9 @@ TEST(Minimize, TargetsASingleNodeWithoutATriggerWhereThatIsEnough) {
 }
 
 TEST(Minimize, ReducesTheNumbersOfABulkStep) {
-  const Script all = script_of("steps: [bulk: {at: n1, writes: 6400, bytes: 1MiB, concurrency: 50, sessions: yes}]");
-  const Script small = minimize(all, [](const Script& script, const std::string&) {
+  const script::Script all =
+      script_of("steps: [bulk: {at: n1, writes: 6400, bytes: 1MiB, concurrency: 50, sessions: yes}]");
+  const script::Script small = minimize(all, [](const script::Script& script, const std::string&) {
     if (script.steps.empty()) return false;
     const auto& bulk = std::get<script::Bulk>(script.steps.front().action);
     return bulk.count > 70 && bulk.bytes > 3000;
@@ -109,7 +112,7 @@ TEST(Minimize, ReducesTheNumbersOfABulkStep) {
 }
 
 TEST(Minimize, KeepsTheStepsThatFailAndTheStepsThatTheyNeed) {
-  const Script all = script_of(R"(nodes: 5
+  const script::Script all = script_of(R"(nodes: 5
 steps:
   - await: {leader: L, followers: [F, G, H, I]}
   - send: {as: w, at: L, write: 1}
@@ -123,7 +126,7 @@ steps:
   - receive: {to: w}
   - answer: {to: r}
 )");
-  const Script small = minimize(all, [](const Script& script, const std::string&) {
+  const script::Script small = minimize(all, [](const script::Script& script, const std::string&) {
     EXPECT_TRUE(is_well_formed(script));
     bool reads = false, kills = false;
     for (const script::Step& step : script.steps) {
@@ -143,7 +146,7 @@ steps:
 }
 
 TEST(WithOnlyFaults, RemovesTheOtherKindsWithTheStepsThatNameThemAndKeepsTheirTime) {
-  const Script all = script_of(R"(steps:
+  const script::Script all = script_of(R"(steps:
   - pause: {as: p, nodes: n1, when: [{acknowledged: 3}], within: 1s}
   - await: {injected: p}
   - kill: {as: k, nodes: n2}

@@ -20,7 +20,8 @@ using checker::EventType;
 using checker::Value;
 using checker::Verdict;
 
-Event event(checker::Process process, EventType type, const char* f, Value value, std::chrono::nanoseconds time) {
+Event fingerprint_event(checker::Process process, EventType type, const char* f, Value value,
+                        std::chrono::nanoseconds time) {
   return {.time = time, .process = process, .type = type, .f = f, .value = std::move(value)};
 }
 
@@ -34,10 +35,11 @@ Results results_with(const checker::Finding& finding) {
 // Process 3 read `seen` at that time, after process 1 had written `old` and process 2 `old` + 1.
 Results stale_read(std::int64_t old, Value seen, std::chrono::nanoseconds time) {
   checker::Witness witness;
-  witness.call = event(3, EventType::invoke, "read", {}, time);
-  witness.completion = event(3, EventType::ok, "read", std::move(seen), time + 1ms);
-  witness.operations = {event(1, EventType::invoke, "write", old, time - 3s),
-                        event(2, EventType::invoke, "write", old + 1, time - 2s), witness.call, witness.completion};
+  witness.call = fingerprint_event(3, EventType::invoke, "read", {}, time);
+  witness.completion = fingerprint_event(3, EventType::ok, "read", std::move(seen), time + 1ms);
+  witness.operations = {fingerprint_event(1, EventType::invoke, "write", old, time - 3s),
+                        fingerprint_event(2, EventType::invoke, "write", old + 1, time - 2s), witness.call,
+                        witness.completion};
   return results_with(sample_finding("linearizable", Verdict::invalid, "s", {}, witness));
 }
 

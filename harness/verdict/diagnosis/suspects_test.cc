@@ -20,8 +20,8 @@ using testing::Not;
 using testing::SizeIs;
 using testing::StartsWith;
 
-Event event(std::uint64_t index, nanoseconds time, checker::Process process, EventType type, const char* f,
-            checker::Value value, const char* node) {
+Event suspect_event(std::uint64_t index, nanoseconds time, checker::Process process, EventType type, const char* f,
+                    checker::Value value, const char* node) {
   return {
       .index = index, .time = time, .process = process, .type = type, .f = f, .value = std::move(value), .node = node};
 }
@@ -29,12 +29,12 @@ Event event(std::uint64_t index, nanoseconds time, checker::Process process, Eve
 // 7 is acknowledged at 10 s, and a read that n3 answers at 20 s shows 5, which it had replaced.
 checker::Witness lost_write() {
   checker::Witness witness;
-  witness.operations = {event(0, 1s, 1, EventType::invoke, "write", 5, "n1"),
-                        event(1, 2s, 1, EventType::ok, "write", 5, "n1"),
-                        event(2, 9900ms, 1, EventType::invoke, "write", 7, "n1"),
-                        event(3, 10s, 1, EventType::ok, "write", 7, "n1"),
-                        event(4, 19s, 2, EventType::invoke, "read", checker::Nil{}, "n3"),
-                        event(5, 20s, 2, EventType::ok, "read", 5, "n3")};
+  witness.operations = {suspect_event(0, 1s, 1, EventType::invoke, "write", 5, "n1"),
+                        suspect_event(1, 2s, 1, EventType::ok, "write", 5, "n1"),
+                        suspect_event(2, 9900ms, 1, EventType::invoke, "write", 7, "n1"),
+                        suspect_event(3, 10s, 1, EventType::ok, "write", 7, "n1"),
+                        suspect_event(4, 19s, 2, EventType::invoke, "read", checker::Nil{}, "n3"),
+                        suspect_event(5, 20s, 2, EventType::ok, "read", 5, "n3")};
   witness.call = witness.operations[4];
   witness.completion = witness.operations[5];
   return witness;
