@@ -8,7 +8,14 @@ cmake_minimum_required(VERSION 3.25)
 project(ordeal VERSION 0.2.0 LANGUAGES CXX)
 
 option(ORDEAL_TESTS "Build the tests" ON)
+option(ORDEAL_FULL_TESTS "Add the tests and programs of `./test.sh full`" OFF)
+option(ORDEAL_LINT "Add the linters to the tests" OFF)
 option(ORDEAL_GROUPS "Compile several sources at once: half the time from nothing, more for one that was edited" OFF)
+
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12)
+  message(FATAL_ERROR "ordeal needs GCC 12 or later, but ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}. "
+                      "Put a newer g++ first on PATH, and delete ${PROJECT_BINARY_DIR}.")
+endif()
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -22,6 +29,8 @@ add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wnon-virtual
 if((CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13) OR
    (CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15))
   add_compile_options(-Werror)
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL GNU)  # it reports temporaries in conditional expressions and calls as dangling
+  add_compile_options(-Wno-dangling-pointer -Wno-dangling-reference)
 endif()
 # GCC 12 takes coroutines' frames and copies of short texts for mistakes where it optimises; clang warns of real ones.
 add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete> $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow>
@@ -29,11 +38,12 @@ add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete> $<$<CXX
 # Assertions name checker/value.cc wherever the repository lies, so that ccache serves every checkout.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
+# Huge pages for the compiler's heap save it some CPU time.
+set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1)
 find_program(CCACHE ccache)
 if(CCACHE)  # which serves sources with precompiled headers only when it is told that this is meant
   # Told what the compiler reads by the compiler, it need not preprocess everything first.
-  set(CMAKE_CXX_COMPILER_LAUNCHER
-      ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 ${CCACHE})
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 ${CCACHE})
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
 endif()
 
@@ -43,6 +53,7 @@ if(LLD)  # with debug information GNU's linker takes seven times as long
 endif()
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
+include(cmake/library_search.cmake)
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)  # CMake 3.30 has no module of its own for it
 find_package(fmt REQUIRED)
@@ -64,10 +75,23 @@ if(ORDEAL_TESTS)
   endif()
 endif()
 
+if(NOT ORDEAL_TESTS OR NOT ORDEAL_FULL_TESTS)
+  set(ORDEAL_FULL_TESTS OFF)
+  set(only_in_full_tier EXCLUDE_FROM_ALL)  # such a target can still be built by name
+endif()
+
 # For what is never busy; templates take long to optimise.
 set(quick_to_compile $<$<CONFIG:Release>:-O1>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13 AND
+   CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+  # -O2 implies this option, and GCC rejects the precompiled headers without it.
+  list(APPEND quick_to_compile $<$<CONFIG:Release>:-munroll-only-small-loops>)
+endif()
 set(quick_to_run -O3)
-set(fuzz_mutations 40000)  # that a test tries of each reader's seeds
+set(fuzz_mutations 4000)  # that a test tries of each reader's seeds
+if(ORDEAL_FULL_TESTS)
+  set(fuzz_mutations 40000)
+endif()
 set(test_timeout 300)  # in seconds; it only ends a hung test
 # Sanitizers treble the time that optimising takes, so their builds optimise one step less, and draw fewer inputs.
 if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")

@@ -8,9 +8,8 @@
 FROM debian:12 AS build
 COPY . /src
 WORKDIR /src
-RUN mkdir -p build && bash -ec 'source tools/prepare.sh; \
-      install_missing "${build_packages[@]}" "${install_packages[@]}" dpkg-dev file git; \
-      build release ordeal raftd; \
+RUN bash -ec 'source tools/prepare.sh; \
+      build_product "${install_packages[@]}" dpkg-dev file git; \
       cpack --config build/release/CPackConfig.cmake -B /package'
 
 FROM debian:12-slim

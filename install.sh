@@ -23,10 +23,9 @@ if [ "$job" = remove ]; then
   exit
 fi
 cd "$(dirname "$0")"
-mkdir -p build
 source tools/prepare.sh
-install_missing "${build_packages[@]}" "${install_packages[@]}"
-build release ordeal raftd
+check_sandbox || true
+build_product "${install_packages[@]}"
 if [ -f "$files" ]; then remove; fi  # an earlier version may have had other files
 cmake --install build/release --prefix "$prefix" >build/install.log || { cat build/install.log >&2; exit 1; }
 while read -r file; do echo "${file#"$prefix"/}"; done <<<"$(<build/release/install_manifest.txt)" >"$files"

@@ -6,11 +6,9 @@ set -euo pipefail
 case "${1:-}" in -*) sed -n 's/^#   //p' "$0"; [ "$1" = --help ] && exit; exit 2 ;; esac
 output=$(realpath -m -- "${1:-$(dirname "$0")/build/dist}")
 cd "$(dirname "$0")"
-mkdir -p build
 source tools/prepare.sh
 has_apt || { echo "error: packaging takes the libraries' licenses from dpkg; use Debian or Ubuntu" >&2; exit 1; }
-install_missing "${build_packages[@]}" "${install_packages[@]}" "${packaging_packages[@]}"
-build release ordeal raftd
+build_product "${install_packages[@]}" "${packaging_packages[@]}"
 rm -rf build/debian
 cpack --config build/release/CPackConfig.cmake -B build/debian -D CPACK_PACKAGE_CHECKSUM=SHA256
 install -v -D -m 644 -t "$output" build/debian/*.deb*

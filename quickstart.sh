@@ -4,8 +4,7 @@
 # Further arguments go to `ordeal run`, for instance: ./quickstart.sh --seed 7 --set duration=20s
 set -euo pipefail
 cd "$(dirname "$0")"
-mkdir -p build
 source tools/prepare.sh
-install_missing "${build_packages[@]}"
-build release ordeal raftd
+check_sandbox || { echo "  ./install.sh builds ordeal anyway; it can check histories without namespaces." >&2; exit 255; }
+build_product
 exec build/release/bin/ordeal run configs/quickstart.yaml "$@"

@@ -45,120 +45,103 @@ ordeal_library(checker
     etcd/key_space.cc
     etcd/real_time.cc
     etcd/watch_stream.cc
-    etcd/check_report.cc)
-
-# Adds sources to the library, in unity groups of their own. The parts have about the same size.
-function(checker_part name)
-  add_library(${name} OBJECT ${ARGN})
-  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
-  target_link_libraries(${name} PRIVATE fmt::fmt Boost::headers)
-  group_sources(${name})
-  precompile_headers(${name} standard_headers)
-  target_link_libraries(checker PRIVATE ${name})
-endfunction()
-
-checker_part(checker_linearizability
-  linearizability/problem/problem.cc
-  linearizability/problem/compact_problem.cc
-  linearizability/problem/useless_optional.cc
-  linearizability/search/timeline.cc
-  linearizability/search/prospects.cc
-  linearizability/search/memo.cc
-  linearizability/search/quick_open.cc
-  linearizability/frontier/open_operations.cc
-  linearizability/frontier/frontier_shelf.cc
-  linearizability/frontier/frontier_narrowing.cc
-  linearizability/frontier/frontier_way_back.cc
-  linearizability/search/depth_first.cc
-  linearizability/search/search.cc
-  linearizability/search/failing_prefix.cc
-  linearizability/witness/brute_force.cc
-  linearizability/witness/linearization.cc
-  linearizability/witness/order_by_blocks.cc
-  linearizability/orders.cc
-  linearizability/witness/replay.cc
-  linearizability/witness/second_opinion.cc
-  linearizability/witness/blocks.cc
-  linearizability/witness/crop.cc
-  linearizability/witness/unseen_appends.cc
-  linearizability/witness/shrink.cc
-  linearizability/witness/last_states.cc
-  linearizability/witness/explain.cc
-  linearizability/witness/witness.cc
-  linearizability/problem/budget.cc
-  linearizability/collection.cc
-  linearizability/early_collection.cc
-  linearizability/witness/violation_events.cc
-  linearizability/witness/violation_finding.cc
-  linearizability/judge_object.cc
-  linearizability/linearizable.cc
-  linearizability/zones/zones.cc
-  linearizability/zones/failed_cas.cc)
-
-checker_part(checker_transactions
-  transactions/consistency.cc
-  transactions/transaction_events.cc
-  transactions/register_order.cc
-  transactions/oddities.cc
-  transactions/serial_walk.cc
-  transactions/weaker_walk.cc
-  transactions/visibility.cc
-  transactions/cycles.cc
-  transactions/possible_orders.cc
-  transactions/judge_transactions.cc
-  transactions/reasons.cc
-  transactions/story.cc
-  transactions/cycle_proof.cc
-  transactions/transaction_check.cc
-  sessions/promises.cc
-  sessions/register_log.cc
-  sessions/value_graph.cc
-  sessions/value_order.cc
-  sessions/repeated_values.cc
-  sessions/fault_words.cc
-  sessions/session_check.cc)
-
-checker_part(checker_properties
-  lock/reentrant_lock.cc
-  evidence.cc
-  set/set_check.cc
-  set/set_evidence.cc
-  counter/counter_check.cc
-  counter/adds_and_reads.cc
-  counter/counter_judge.cc
-  bank/bank_check.cc
-  causal_reverse/causal_reverse_check.cc
-  monotonic/monotonic_check.cc
-  unique/unique_check.cc
-  groups/group_availability.cc
-  groups/group_status.cc
-  groups/topology.cc
-  log/log_check.cc
-  log/log_operation.cc
-  queue/queue_order.cc
-  queue/queue_evidence.cc
-  queue/queue_check.cc
-  lock/lock_check.cc
-  watch/reported_changes.cc
-  watch/change_order.cc
-  watch/watch_check.cc
-  status/leader_claim.cc
-  status/optional_invariants.cc
-  status/status_check.cc
-  status/affected.cc
-  availability/availability_check.cc
-  availability/cluster_health.cc
-  availability/key_outages.cc
-  availability/lasting_majority.cc
-  availability/steady_leader_check.cc
-  coverage/coverage.cc
-  coverage/occurrences.cc
-  coverage/situations.cc)
-
-checker_part(checker_raft raft/raft_check.cc raft/raft_rules.cc)
+    etcd/check_report.cc
+    linearizability/problem/problem.cc
+    linearizability/problem/compact_problem.cc
+    linearizability/problem/useless_optional.cc
+    linearizability/search/timeline.cc
+    linearizability/search/prospects.cc
+    linearizability/search/memo.cc
+    linearizability/search/quick_open.cc
+    linearizability/frontier/open_operations.cc
+    linearizability/frontier/frontier_shelf.cc
+    linearizability/frontier/frontier_narrowing.cc
+    linearizability/frontier/frontier_way_back.cc
+    linearizability/search/depth_first.cc
+    linearizability/search/search.cc
+    linearizability/search/failing_prefix.cc
+    linearizability/witness/brute_force.cc
+    linearizability/witness/linearization.cc
+    linearizability/witness/order_by_blocks.cc
+    linearizability/orders.cc
+    linearizability/witness/replay.cc
+    linearizability/witness/second_opinion.cc
+    linearizability/witness/blocks.cc
+    linearizability/witness/crop.cc
+    linearizability/witness/unseen_appends.cc
+    linearizability/witness/shrink.cc
+    linearizability/witness/last_states.cc
+    linearizability/witness/explain.cc
+    linearizability/witness/witness.cc
+    linearizability/problem/budget.cc
+    linearizability/collection.cc
+    linearizability/early_collection.cc
+    linearizability/witness/violation_events.cc
+    linearizability/witness/violation_finding.cc
+    linearizability/judge_object.cc
+    linearizability/linearizable.cc
+    linearizability/zones/zones.cc
+    linearizability/zones/failed_cas.cc
+    transactions/consistency.cc
+    transactions/transaction_events.cc
+    transactions/register_order.cc
+    transactions/oddities.cc
+    transactions/serial_walk.cc
+    transactions/weaker_walk.cc
+    transactions/visibility.cc
+    transactions/cycles.cc
+    transactions/possible_orders.cc
+    transactions/judge_transactions.cc
+    transactions/reasons.cc
+    transactions/story.cc
+    transactions/cycle_proof.cc
+    transactions/transaction_check.cc
+    sessions/promises.cc
+    sessions/register_log.cc
+    sessions/value_graph.cc
+    sessions/value_order.cc
+    sessions/repeated_values.cc
+    sessions/fault_words.cc
+    sessions/session_check.cc
+    lock/reentrant_lock.cc
+    evidence.cc
+    set/set_check.cc
+    set/set_evidence.cc
+    counter/counter_check.cc
+    counter/adds_and_reads.cc
+    counter/counter_judge.cc
+    bank/bank_check.cc
+    causal_reverse/causal_reverse_check.cc
+    monotonic/monotonic_check.cc
+    unique/unique_check.cc
+    groups/group_availability.cc
+    groups/group_status.cc
+    groups/topology.cc
+    log/log_check.cc
+    log/log_operation.cc
+    queue/queue_order.cc
+    queue/queue_evidence.cc
+    queue/queue_check.cc
+    lock/lock_check.cc
+    watch/reported_changes.cc
+    watch/change_order.cc
+    watch/watch_check.cc
+    status/leader_claim.cc
+    status/optional_invariants.cc
+    status/status_check.cc
+    status/affected.cc
+    availability/availability_check.cc
+    availability/cluster_health.cc
+    availability/key_outages.cc
+    availability/lasting_majority.cc
+    availability/steady_leader_check.cc
+    coverage/coverage.cc
+    coverage/occurrences.cc
+    coverage/situations.cc
+    raft/raft_check.cc raft/raft_rules.cc)
 
 # What is called a hundred million times.
-checker_part(checker_inner_loops
+add_library(checker_inner_loops OBJECT
   linearizability/frontier/outline.cc linearizability/frontier/frontier.cc linearizability/search/quick_walk.cc
   linearizability/appends/append_first_look.cc linearizability/appends/append_order.cc linearizability/appends/append_eras.cc
   linearizability/appends/append_values.cc models/machine.cc
@@ -166,6 +149,11 @@ checker_part(checker_inner_loops
   transactions/transaction_log.cc transactions/versions.cc transactions/value_numbers.cc
   transactions/dependencies.cc transactions/serial_order.cc)
 target_compile_options(checker_inner_loops PRIVATE ${quick_to_run})
+target_include_directories(checker_inner_loops PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(checker_inner_loops PRIVATE fmt::fmt Boost::headers)
+group_sources(checker_inner_loops)
+precompile_headers(checker_inner_loops standard_headers)
+target_link_libraries(checker PRIVATE checker_inner_loops)
 
 ordeal_library(checker_formats
   SOURCES
@@ -214,7 +202,7 @@ ordeal_library(checker_formats
   LINK checker)
 
 # From a history to its verdict.
-ordeal_library(checker_pipeline
+ordeal_library(checker_pipeline PART_OF checker_formats
   SOURCES pipeline/assumptions.cc pipeline/check.cc pipeline/check_file.cc pipeline/online_checks.cc pipeline/other_keys.cc
   LINK checker_formats)
 
@@ -241,7 +229,7 @@ ordeal_test(checker_test OPTIMIZE
   LINK checker_testing checker_generator
   TIMEOUT 1800)  # a million histories; under sanitizers on a busy machine that takes its time
 
-ordeal_test(witness_test OPTIMIZE
+ordeal_test(witness_test PART_OF checker_test
   SOURCES
     linearizability/witness/linearization_test.cc
     linearizability/witness/shrink_test.cc
@@ -249,13 +237,13 @@ ordeal_test(witness_test OPTIMIZE
   LINK checker_testing checker_generator
   TIMEOUT 1800)
 
-ordeal_test(checker_models_test OPTIMIZE
+ordeal_test(checker_models_test PART_OF checker_test
   SOURCES alike_values_test.cc pipeline/catalogue_test.cc pipeline/exercised_test.cc models/model_test.cc pipeline/guess_test.cc
     models/initial_value_test.cc linearizability/problem/compact_problem_test.cc linearizability/appends/append_order_test.cc linearizability/revisions/revision_order_test.cc
   LINK checker_testing
   TIMEOUT 600)
 
-ordeal_test(checker_streaming_test OPTIMIZE
+ordeal_test(checker_streaming_test PART_OF checker_test
   SOURCES
     streaming/open_calls_test.cc
     streaming/register_stream_test.cc
@@ -278,18 +266,18 @@ ordeal_test(checker_properties_test
     coverage/coverage_test.cc
   LINK checker_testing)
 
-ordeal_test(checker_transactions_test OPTIMIZE
+ordeal_test(checker_transactions_test PART_OF checker_test
   SOURCES transactions/consistency_test.cc transactions/judge_transactions_test.cc transactions/every_order_test.cc
     transactions/transaction_check_test.cc transactions/visibility_test.cc transactions/testing/random_transactions.cc
     transactions/testing/short_transactions.cc bank/bank_check_test.cc
   LINK checker
   TIMEOUT 1800)  # a million histories
 
-ordeal_test(checker_sessions_test OPTIMIZE
+ordeal_test(checker_sessions_test PART_OF checker_test
   SOURCES sessions/value_order_test.cc sessions/repeated_values_test.cc sessions/session_check_test.cc
   LINK checker_testing)
 
-ordeal_test(checker_formats_test OPTIMIZE
+ordeal_test(checker_formats_test PART_OF checker_test
   SOURCES
     statistics/history_statistics_test.cc
     statistics/quantiles_test.cc
@@ -304,9 +292,9 @@ ordeal_test(checker_formats_test OPTIMIZE
   LINK checker_testing
   DEFINE ORDEAL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
-ordeal_test(checker_generator_test SOURCES testing/generator_test.cc LINK checker_generator)
+ordeal_test(checker_generator_test PART_OF checker_properties_test SOURCES testing/generator_test.cc LINK checker_generator)
 
-add_subdirectory(bench)
+add_subdirectory(bench ${only_in_full_tier})
 add_subdirectory(fuzz)
 
 tests_start_no_thread()

@@ -52,10 +52,10 @@ function(form_groups)
   endforeach()
 endfunction()
 
-# ordeal_program(NAME SOURCES a.cc... [LINK lib...])
+# ordeal_program(NAME [EXCLUDE_FROM_ALL] SOURCES a.cc... [LINK lib...])
 function(ordeal_program name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})
-  add_executable(${name} ${ARG_SOURCES})
+  add_executable(${name} ${ARG_UNPARSED_ARGUMENTS} ${ARG_SOURCES})
   target_link_libraries(${name} PRIVATE ${ARG_LINK} fmt::fmt)
   group_sources(${name})
   precompile_headers(${name} standard_headers)
@@ -69,6 +69,7 @@ function(ordeal_library name)
   cmake_parse_arguments(ARG "" "PART_OF" "SOURCES;LINK" ${ARGN})
   if(ARG_PART_OF AND ORDEAL_GROUPS)
     target_sources(${ARG_PART_OF} PRIVATE ${ARG_SOURCES})
+    list(REMOVE_ITEM ARG_LINK ${ARG_PART_OF})
     target_link_libraries(${ARG_PART_OF} PUBLIC ${ARG_LINK})
     add_library(${name} INTERFACE)
     target_link_libraries(${name} INTERFACE ${ARG_PART_OF})
@@ -90,30 +91,45 @@ function(ordeal_embed target)
   target_sources(${target} PRIVATE ${source})
 endfunction()
 
-# ordeal_test(NAME SOURCES a_test.cc... [LINK lib...] [DEFINE MACRO=value...] [RUNS program...] [LABELS l...]
+# ordeal_test(NAME [PART_OF whole] SOURCES a_test.cc... [LINK lib...] [DEFINE MACRO=value...] [RUNS program...] [LABELS l...]
 # [TIMEOUT seconds] [OPTIMIZE]): a GoogleTest program; each of its tests becomes one ctest case. The programs that it RUNS
 # are built first. TIMEOUT only ends a hung test: it is no statement about speed. OPTIMIZE is for tests that
-# compute for longer than they compile.
+# compute for longer than they compile. Where sources are compiled in groups, PART_OF adds the tests to the program
+# `whole` instead, whose labels, timeout and optimization then apply.
 function(ordeal_test name)
   if(NOT ORDEAL_TESTS)
     return()
   endif()
-  cmake_parse_arguments(ARG "OPTIMIZE" "TIMEOUT" "SOURCES;LINK;DEFINE;RUNS;LABELS" ${ARGN})
-  if(NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT ${test_timeout})
+  cmake_parse_arguments(ARG "OPTIMIZE" "TIMEOUT;PART_OF" "SOURCES;LINK;DEFINE;RUNS;LABELS" ${ARGN})
+  if(ARG_PART_OF AND ORDEAL_GROUPS)
+    set(name ${ARG_PART_OF})
   endif()
-  add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE ${ARG_LINK} fmt::fmt GTest::gmock GTest::gtest_main)
-  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
-  target_compile_definitions(${name} PRIVATE ${ARG_DEFINE} ORDEAL_CONFIGS="${PROJECT_SOURCE_DIR}/configs"
-                             ORDEAL_PROGRAM="$<TARGET_FILE_DIR:${name}>/ordeal" TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")
+  if(NOT TARGET ${name})
+    add_test_program(${name})
+  endif()
+  target_sources(${name} PRIVATE ${ARG_SOURCES})
+  target_link_libraries(${name} PRIVATE ${ARG_LINK})
+  target_compile_definitions(${name} PRIVATE ${ARG_DEFINE})
   if(ARG_RUNS)
     add_dependencies(${name} ${ARG_RUNS})
   endif()
+endfunction()
+
+# Declares the program of ordeal_test, and reads its options ARG_*.
+function(add_test_program name)
+  if(NOT ARG_TIMEOUT)
+    set(ARG_TIMEOUT ${test_timeout})
+  endif()
+  add_executable(${name})
+  target_link_libraries(${name} PRIVATE fmt::fmt GTest::gmock GTest::gtest_main)
+  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
+  target_compile_definitions(${name} PRIVATE ORDEAL_CONFIGS="${PROJECT_SOURCE_DIR}/configs"
+                             ORDEAL_PROGRAM="$<TARGET_FILE_DIR:${name}>/ordeal")
   # GCC 12 takes what stands in tables of cases for uninitialised.
-  target_compile_options(${name} PRIVATE ${quick_to_compile} $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+  target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   group_sources(${name})
   if(ARG_OPTIMIZE OR NOT CMAKE_BUILD_TYPE STREQUAL Release)
+    target_compile_options(${name} PRIVATE ${quick_to_compile})
     precompile_headers(${name} test_headers)
   else()
     target_compile_options(${name} PRIVATE -O0)
@@ -125,6 +141,14 @@ function(ordeal_test name)
   endif()
   gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST
                        PROPERTIES TIMEOUT ${ARG_TIMEOUT} LABELS "${ARG_LABELS}")
+endfunction()
+
+# script_test(NAME SCRIPT [argument...] [PROPERTIES name value...]): a test that is a script of this directory. To skip,
+# the script prints "skipped: REASON" and exits with 77.
+function(script_test name script)
+  cmake_parse_arguments(ARG "" "" "PROPERTIES" ${ARGN})
+  add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARG_UNPARSED_ARGUMENTS})
+  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 1200 ${ARG_PROPERTIES})
 endfunction()
 
 # Says that no test of this folder starts a thread, so that `./test.sh tsan` leaves them out: ThreadSanitizer

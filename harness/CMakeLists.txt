@@ -2,7 +2,9 @@
 if(ORDEAL_GROUPS)
   ordeal_library(harness_busy)     # what runs for each operation of a client, or each event of a history
   ordeal_library(harness_waiting)  # what waits for processes and people
+  ordeal_library(harness_testing)  # what tests share
   target_compile_options(harness_waiting PRIVATE ${quick_to_compile})
+  target_compile_options(harness_testing PRIVATE ${quick_to_compile})
 endif()
 
 # harness_library(NAME SOURCES a.cc... [BUSY b.cc...] LINK lib...): the library of a directory. BUSY sources are fully

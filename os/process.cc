@@ -89,7 +89,7 @@ int stream_source(int descriptor) {
   sigset_t all, before;
   ::sigfillset(&all);
   ::pthread_sigmask(SIG_SETMASK, &all, &before);  // a handler in the child would change the parent's memory
-  const pid_t pid = ::vfork();
+  const pid_t pid = ::vfork();                    // NOLINT(bugprone-unsafe-functions): posix_spawn cannot run our setup
   if (pid == 0) {
     child();
     ::_exit(127);

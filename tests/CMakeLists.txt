@@ -1,14 +1,32 @@
-if(ORDEAL_TESTS)
-  add_test(NAME Tutorial.RunsAsWritten COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tutorial_test.py $<TARGET_FILE:ordeal>)
-  set_tests_properties(Tutorial.RunsAsWritten PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT 900 COST 200)
-  add_test(NAME Installation.WorksFromAnyFolder COMMAND ${CMAKE_CURRENT_LIST_DIR}/installed_test.sh cmake ${PROJECT_BINARY_DIR})
-  add_test(NAME Installation.WorksFromThePackage COMMAND ${CMAKE_CURRENT_LIST_DIR}/installed_test.sh package ${PROJECT_BINARY_DIR})
-  set_tests_properties(Installation.WorksFromAnyFolder Installation.WorksFromThePackage
-                       PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT ${test_timeout})
-  if(has_simulator AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize=")  # as in a release
-    add_test(NAME Installation.WorksFromTheArchive COMMAND ${CMAKE_CURRENT_LIST_DIR}/installed_test.sh archive ${PROJECT_BINARY_DIR})
-    add_test(NAME CiJobs.GuardAServerInItsOwnRepository COMMAND ${CMAKE_CURRENT_LIST_DIR}/ci_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(Installation.WorksFromTheArchive CiJobs.GuardAServerInItsOwnRepository
-                         PROPERTIES SKIP_RETURN_CODE 77 LABELS cluster TIMEOUT 900 COST 100)
-  endif()
+# Tests of the whole project as users get it: the quickstart, the tutorial, installations, CI jobs and examples.
+# All other tests are beside the code that they test.
+if(NOT ORDEAL_TESTS)
+  return()
 endif()
+set_property(DIRECTORY PROPERTY LABELS cluster)
+
+script_test(Quickstart.PreparesAMachineWithoutHarm quickstart_test.py)
+script_test(Quickstart.ConfiguresWithOnlyItsOwnPackages build_packages_test.py)
+script_test(Tutorial.RunsAsWritten tutorial_test.py $<TARGET_FILE:ordeal> PROPERTIES COST 200)
+if(NOT ORDEAL_FULL_TESTS)
+  return()
+endif()
+
+script_test(Installation.WorksFromAnyFolder installed_test.sh cmake ${PROJECT_BINARY_DIR})
+script_test(Installation.WorksFromThePackage installed_test.sh package ${PROJECT_BINARY_DIR})
+if(has_simulator AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize=")  # as in a release
+  script_test(Installation.WorksFromTheArchive installed_test.sh archive ${PROJECT_BINARY_DIR} PROPERTIES COST 100)
+  script_test(CiJobs.GuardAServerInItsOwnRepository ci_test.py ${PROJECT_BINARY_DIR} PROPERTIES COST 100)
+endif()
+
+# One example runs at a time, because their compilers use all CPUs.
+file(GLOB examples CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/configs/libraries/*)
+foreach(example ${examples})
+  cmake_path(GET example FILENAME name)
+  script_test(Examples.PassTheirLintersAndRun/${name} example_test.sh $<TARGET_FILE:ordeal> ${name} lint run
+              PROPERTIES RESOURCE_LOCK example COST 100)
+endforeach()
+add_test(NAME Examples.PassTheirLinters/rheakv
+         COMMAND mvn --batch-mode --no-transfer-progress --file ${PROJECT_SOURCE_DIR}/configs/targets/rheakv
+                 -Doutput=${PROJECT_BINARY_DIR}/rheakv checkstyle:check)
+set_tests_properties(Examples.PassTheirLinters/rheakv PROPERTIES RESOURCE_LOCK example)

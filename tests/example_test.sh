@@ -21,14 +21,15 @@ has_toolchain() {
     javac -version && mvn --version
   fi
 }
-has_toolchain >/dev/null 2>&1 || { echo "$name: its toolchain is missing; see docs/guides/test-a-raft-library.md" >&2; exit 77; }
+has_toolchain >/dev/null 2>&1 || { echo "skipped: the toolchain is missing; see docs/guides/test-a-raft-library.md"; exit 77; }
 
 for step in "$@"; do
   case $step in
     lint) ./lint.sh ;;
     run)
       ./build.sh
-      [ -n "${ORDEAL_REQUIRE_SANDBOX:-}" ] || unshare --map-root-user --net true || exit 77
+      [ -n "${ORDEAL_REQUIRE_SANDBOX:-}" ] || unshare --map-root-user --net true ||
+        { echo "skipped: the sandbox is unavailable"; exit 77; }
       "$ordeal" targets check ./target.yaml
       "$ordeal" scenario snapshot-carries-members --target ./target.yaml
       ;;

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Prints what test.sh skipped and why. The failed tests follow, because CI may show only the end of a log.
+"""Ends the output of test.sh: what was skipped and why, the failed tests, and "N passed, N failed, N skipped".
 
-summarize_tests.py RESULTS [STEP...]   RESULTS: a directory with ctest's JUnit files, if any test ran. STEP: "what: why".
+summarize_tests.py RESULTS   RESULTS is a directory with ctest's JUnit files. Exits with 1 if a test failed or none ran.
 
 A GoogleTest case gives its reason with GTEST_SKIP; a script prints "skipped: REASON" and exits with 77.
 """
@@ -16,24 +16,27 @@ FAILURE = re.compile(r": Failure$|^(FAIL|ERROR): ")  # of GoogleTest and unittes
 EXCERPT_LINES = 15
 
 
-def cases_in(files: list[Path]) -> list[ElementTree.Element]:
-    return [case for file in files for case in ElementTree.parse(file).iter("testcase")]
+def outcome(case: ElementTree.Element) -> str:
+    if case.get("status") == "run":
+        return "passed"
+    # ctest also marks a test as skipped if its program is missing.
+    chose_to_skip = any(mark.get("message", "").startswith("SKIP_") for mark in case.iter("skipped"))
+    return "skipped" if chose_to_skip or case.get("status") == "disabled" else "failed"
 
 
-def skipped_tests(files: list[Path]) -> dict[str, list[str]]:
-    """The names of the tests that did not run, by the first line of their reason."""
-    tests = defaultdict(list)
-    for case in cases_in(files):
-        if case.get("status") not in ("notrun", "disabled"):
-            continue
-        said = REASON.search(case.findtext("system-out", ""))
-        reason = said[1] if said else "disabled" if case.get("status") == "disabled" else "no reason was given"
-        tests[" ".join(reason.split())].append(case.get("name", ""))
-    return tests
+def print_skipped(skipped: list[ElementTree.Element]) -> None:
+    by_reason = defaultdict(list)
+    for case in skipped:
+        given = REASON.search(case.findtext("system-out", ""))
+        reason = given[1] if given else "disabled" if case.get("status") == "disabled" else "no reason was given"
+        by_reason[" ".join(reason.split())].append(case.get("name", ""))
+    if skipped:
+        print("\nSkipped:")
+    for reason, names in sorted(by_reason.items()):
+        print(f"  {len(names)} {'test' if len(names) == 1 else 'tests'}: {reason}", *names, sep="\n      ")
 
 
-def print_failures(files: list[Path]) -> None:
-    failed = [case for case in cases_in(files) if case.get("status") == "fail"]
+def print_failures(failed: list[ElementTree.Element]) -> None:
     for case in failed:
         lines = case.findtext("system-out", "").splitlines()
         start = next((number for number, line in enumerate(lines) if FAILURE.search(line)), -EXCERPT_LINES)
@@ -42,17 +45,16 @@ def print_failures(files: list[Path]) -> None:
         print("\nFailed:", *(case.get("name") for case in failed), sep="\n  ")
 
 
-def main(results: Path, steps: list[str]) -> None:
-    lines = [f"  {step}" for step in steps]
-    if files := sorted(results.glob("*.xml")):
-        for reason, names in sorted(skipped_tests(files).items()):
-            lines.append(f"  {len(names)} {'test' if len(names) == 1 else 'tests'}: {reason}")
-            lines += [f"      {name}" for name in names]
-    else:
-        lines.append("  all tests: test.sh ended before ctest had results")
-    print("\nSkipped:" if lines else "\nNothing was skipped.", *lines, sep="\n")
-    print_failures(files)
+def main(results: Path) -> int:
+    cases: dict[str, list[ElementTree.Element]] = {"passed": [], "failed": [], "skipped": []}
+    for file in sorted(results.glob("*.xml")):
+        for case in ElementTree.parse(file).iter("testcase"):
+            cases[outcome(case)].append(case)
+    print_skipped(cases["skipped"])
+    print_failures(cases["failed"])
+    print("\n" + ", ".join(f"{len(found)} {name}" for name, found in cases.items()))
+    return 1 if cases["failed"] or not any(cases.values()) else 0
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]), sys.argv[2:])
+    sys.exit(main(Path(sys.argv[1])))

@@ -22,7 +22,8 @@ from unity_groups import INCLUDE, with_headers
 ROOT = Path(__file__).resolve().parent.parent
 CONFIG = ROOT / ".clang-tidy"
 # Warnings are the job of the builds. With modules, clang-tidy preprocesses everything again, in quadratic time.
-FLAGS = ["-std=c++20", "-w", "-Xclang", "-fno-cxx-modules", f"-I{ROOT}", "-DBOOST_ASIO_SEPARATE_COMPILATION"]
+FLAGS = ["-std=c++20", "-w", "-Xclang", "-fno-cxx-modules", f"-I{ROOT}", "-DBOOST_ASIO_SEPARATE_COMPILATION",
+         "-DBOOST_ASIO_NO_DEPRECATED", f"-isystem{ROOT}/build/dependencies/usr/include"]
 MORE_PRECOMPILED = ["boost/json.hpp", "boost/asio/co_spawn.hpp", "boost/asio/io_context.hpp", "boost/asio/ip/tcp.hpp",
                     "boost/asio/steady_timer.hpp", "fmt/ranges.h"]
 BEFORE_FINDING = re.compile(r"^(?=\S.*:\d+:\d+: error: )", re.MULTILINE)
@@ -66,7 +67,7 @@ class Linter:
         self.precompiled = scratch / "headers.pch"
         headers = [build / "cmake/CMakeFiles/test_headers.dir/cmake_pch.hxx", *MORE_PRECOMPILED]
         (scratch / "headers.h").write_text("".join(f"#include <{header}>\n" for header in headers))
-        subprocess.run(["clang++-14", *FLAGS, f"-fplugin={self.plugin}", "-fpch-instantiate-templates", "-xc++-header",
+        subprocess.run(["clang++-19", *FLAGS, f"-fplugin={self.plugin}", "-fpch-instantiate-templates", "-xc++-header",
                         scratch / "headers.h", "-o", self.precompiled], check=True)
 
     def digest(self, group: Group) -> str:
@@ -82,7 +83,7 @@ class Linter:
                  enumerate([f'#include "{file}"'] if file.suffix == ".h" else file.read_text().split("\n"), start=1)]
         joined = self.scratch / f"{digest}.cc"
         joined.write_text("\n".join(line for _, line in lines))
-        run = subprocess.run(["clang-tidy-14", "--quiet", f"--config-file={CONFIG}", f"--load={self.plugin}", joined,
+        run = subprocess.run(["clang-tidy-19", "--quiet", f"--config-file={CONFIG}", f"--load={self.plugin}", joined,
                               "--", *FLAGS, *group.flags, "-include-pch", self.precompiled],
                              capture_output=True, text=True, errors="replace")
         if run.returncode == 0:
@@ -97,8 +98,9 @@ def main(build: Path, files: set[Path]) -> int:
         sys.exit(f"tidy.py: no such file: {', '.join(missing)}")
     groups = groups_of(files, compiled_groups(build))
     seen = set()
-    with tempfile.TemporaryDirectory() as scratch, ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        for findings in pool.map(Linter(build, Path(scratch)).findings, groups):
+    jobs = int(os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or len(os.sched_getaffinity(0)))
+    with tempfile.TemporaryDirectory() as scratch, ThreadPoolExecutor(jobs) as pool:
+        for findings in pool.map(Linter(build, Path(scratch)).findings, groups) if groups else []:
             for finding in findings:
                 if (headline := finding.partition("\n")[0]) not in seen:
                     seen.add(headline)

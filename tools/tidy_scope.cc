@@ -1,4 +1,4 @@
-// A plugin for clang-tidy 14 (`--load`) that keeps its checks to the declarations of this project.
+// A plugin for clang-tidy 19 (`--load`) that keeps its checks to the declarations of this project.
 //
 // By itself clang-tidy runs every check over every declaration of the standard library, Boost and GoogleTest, and then
 // drops what it found there. That is most of its time. Most of the rest goes to parsing and instantiating the bodies of

@@ -2,7 +2,7 @@
 # Tests that the shortcuts of tidy.py and tidy_scope.cc hide no planted finding: tidy_test.sh BUILD
 set -euo pipefail
 tidy=$(realpath "$(dirname "$0")")/tidy.py
-[ -f "$1/tools/libtidy-scope.so" ] || { echo "skipped: only ./test.sh release builds the clang-tidy plugin"; exit 77; }
+[ -f "$1/tools/libtidy-scope.so" ] || { echo "skipped: the headers of clang 19 are not installed"; exit 77; }
 directory=$(realpath "$(mktemp -d)")
 trap 'rm -rf "$directory"' EXIT
 mkdir -p "$directory"/{build/Unity,checker}

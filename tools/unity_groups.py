@@ -8,13 +8,16 @@ meaning in the same namespace in the rest of its group, headers included. Nor ma
 name from another namespace, since overloading might then choose another one in silence. Members and local variables
 do no harm: they hide the name. Names are found where clang-format puts them, at the beginning of a line.
 """
+import math
 import re
 import sys
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-MOST = 48  # in a group: more save little, and keep a processor waiting for the last one
+# Each group instantiates the same templates again, so larger groups cost less CPU time. Memory sets the limit.
+GROUP_LINES = 13500
+TEST_WEIGHT = 2  # GoogleTest's macros expand to much code
 CALL = re.compile(r"(?<![\w:.>])([A-Za-z_]\w*)\(")  # neither checker::judge() nor x.judge()
 NAMESPACE = re.compile(r"namespace ([\w:]+) \{")
 RAW_STRING = re.compile(r'R"(\w*)\(.*?\)\1"', re.DOTALL)
@@ -31,7 +34,7 @@ DECLARATIONS = (re.compile(r"(?:template <.*> )?(?:struct|class|enum class|enum)
 def declared(line: str) -> str:
     """The name that a line declares; empty: none."""
     line = re.sub(r"^(\[\[.*?\]\]|__attribute__\(\(.*?\)\)+) ", "", line)
-    if MEMBER.match(line) or not re.match(r"(?!TEST|INSTANTIATE|static_assert|using |namespace)\w", line):
+    if MEMBER.match(line) or not re.match(r"(?!TEST|INSTANTIATE|static_assert|using |namespace|struct \w+;)\w", line):
         return ""
     return next((found[1] for form in DECLARATIONS if (found := form.match(line))), "")
 
@@ -53,7 +56,7 @@ def declarations_in(file: Path) -> set[Declaration]:
         elif line.startswith(("namespace {", "}  // namespace")):
             anonymous = line == "namespace {"
         elif used := USING.match(line):
-            found.add(Declaration(namespace, used[1], used[0], True))
+            found.add(Declaration(namespace, used[1], used[0].replace(" ::", " "), True))
         elif name := declared(line):
             names = [name, *(FURTHER.findall(line) if line.startswith("constexpr") else [])]
             found |= {Declaration(namespace, one, "", anonymous or line.startswith("static ")) for one in names}
@@ -71,7 +74,9 @@ class Names:
 
     def __init__(self, root: Path, source: Path) -> None:
         self.private = [one for one in declarations_in(source) if one.private]
-        self.called = set(CALL.findall(source.read_text(encoding="utf-8")))
+        text = source.read_text(encoding="utf-8")
+        self.size = text.count("\n") * (TEST_WEIGHT if source.stem.endswith("_test") else 1)
+        self.called = set(CALL.findall(text))
         self.seen: dict[str, list[Declaration]] = {}
         for file in with_headers(root, source):
             for one in declarations_in(file):
@@ -85,21 +90,25 @@ class Names:
 
 
 def groups(sources: list[Names]) -> list[int]:
-    """Fills groups greedily, beginning with the sources that clash with most others."""
-    apart = [{at for at, other in enumerate(sources) if one.clashes(other) or other.clashes(one)} for one in sources]
-    made: list[list[int]] = []
-    for source in sorted(range(len(sources)), key=lambda one: -len(apart[one])):
-        for group in made:
-            if len(group) < MOST and not apart[source].intersection(group):
-                group.append(source)
-                break
-        else:
-            made.append([source])
-    numbers = [0] * len(sources)
-    for number, group in enumerate(made, start=1):
-        for source in group:
-            numbers[source] = number if len(group) > 1 else 0
-    return numbers
+    """Cuts the list into groups of equal size, because neighbors use the same headers and templates.
+
+    A source that clashes with its group joins the nearest other group, or else a new one. For example, if only a and b
+    clash, then a b c d e f becomes {a, c} and {b, d, e, f}.
+    """
+    total = sum(source.size for source in sources)
+    count = math.ceil(total / GROUP_LINES)
+    made: list[list[Names]] = [[] for _ in range(count)]
+    chosen, position = [], 0
+    for source in sources:
+        home = position * count // total
+        position += source.size
+        fitting = (number for number in sorted(range(len(made)), key=lambda one: (one >= count, abs(one - home)))
+                   if not any(source.clashes(other) or other.clashes(source) for other in made[number]))
+        chosen.append(next(fitting, len(made)))
+        if chosen[-1] == len(made):
+            made.append([])
+        made[chosen[-1]].append(source)
+    return [number + 1 if len(made[number]) > 1 else 0 for number in chosen]
 
 
 if __name__ == "__main__":

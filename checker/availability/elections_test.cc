@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "checker/availability/availability_check.h"
+#include "checker/testing/sample_size.h"
 
 namespace ordeal::checker {
 namespace {
@@ -169,7 +170,7 @@ const std::vector<Weather> weathers{
 TEST(Elections, ACorrectClusterIsNeverBlamedHoweverSlowlyItElects) {
   for (const milliseconds election : {milliseconds(150), milliseconds(1000), milliseconds(2000), milliseconds(3000)}) {
     for (std::size_t weather = 0; weather < weathers.size(); ++weather) {
-      for (std::uint32_t seed = 0; seed < 15; ++seed) {
+      for (std::uint32_t seed = 0; seed < sample_size(20U); ++seed) {
         const Finding finding = Play(seed, election, {}).under(weathers[weather]);
         EXPECT_NE(finding.verdict, Verdict::unavailable) << "timeout " << election.count() << " ms, weather " << weather
                                                          << ", seed " << seed << ": " << finding.summary;
@@ -180,7 +181,7 @@ TEST(Elections, ACorrectClusterIsNeverBlamedHoweverSlowlyItElects) {
 
 TEST(Elections, AClusterThatIsDeadFor45SecondsIsNeverGreen) {
   for (std::size_t weather = 0; weather < weathers.size(); ++weather) {
-    for (std::uint32_t seed = 0; seed < 15; ++seed) {
+    for (std::uint32_t seed = 0; seed < sample_size(20U); ++seed) {
       const Finding finding = Play(seed, milliseconds(150), milliseconds(15'000)).under(weathers[weather]);
       EXPECT_NE(finding.verdict, Verdict::valid)
           << "weather " << weather << ", seed " << seed << ": " << finding.summary;

@@ -9,10 +9,10 @@ ordeal_library(checker_fuzz SOURCES
   fuzz_run.cc
   LINK checker_formats checker_generator)
 
-add_executable(ordeal-checker-fuzz fuzz_main.cc)
+add_executable(ordeal-checker-fuzz ${only_in_full_tier} fuzz_main.cc)
 target_link_libraries(ordeal-checker-fuzz PRIVATE checker_fuzz CLI11::CLI11)
 
-ordeal_test(checker_fuzz_test OPTIMIZE
+ordeal_test(checker_fuzz_test PART_OF checker_test
   SOURCES small_histories_test.cc metamorphic_test.cc
   LINK checker_fuzz checker_testing
   TIMEOUT 1800)  # more than a million histories; under sanitizers on a busy machine that takes its time

@@ -9,7 +9,7 @@
 #include "checker/linearizability/witness/brute_force.h"
 #include "checker/testing/generator.h"
 #include "checker/testing/histories.h"
-#include "checker/testing/sanitizers.h"
+#include "checker/testing/sample_size.h"
 
 namespace ordeal::checker {
 namespace {
@@ -31,7 +31,7 @@ std::string small_case_name(const testing::TestParamInfo<ModelCase>& info) {
 class SmallHistories : public testing::TestWithParam<ModelCase> {};
 
 TEST_P(SmallHistories, AreJudgedByEveryEngineAsByEveryOrder) {
-  const FuzzOptions options{.count = fewer_if_sanitized(GetParam().histories), .model = GetParam().model};
+  const FuzzOptions options{.count = sample_size(GetParam().histories), .model = GetParam().model};
   const FuzzResult result = fuzz(options);
   if (result.mismatch) FAIL() << described(*result.mismatch, options);
   EXPECT_EQ(result.histories, options.count);
@@ -140,7 +140,7 @@ TEST(SmallHistory, AWrongEngineIsFoundAndItsHistoryCanBeRead) {
 }
 
 TEST(MiddlingHistories, AreJudgedByEveryEngineAsByTheSearch) {
-  const FuzzOptions options{.count = fewer_if_sanitized(50'000), .middling = true};
+  const FuzzOptions options{.count = sample_size(50'000), .middling = true};
   const FuzzResult result = fuzz(options);
   if (result.mismatch) FAIL() << described(*result.mismatch, options);
   EXPECT_GT(result.valid, result.histories / 3);

@@ -13,7 +13,7 @@
 
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
-#include "checker/testing/sanitizers.h"
+#include "checker/testing/sample_size.h"
 
 namespace ordeal::checker {
 namespace {
@@ -132,7 +132,7 @@ TEST(Collection, SaysOfEachOperationWhatItsEffectSays) {
   std::mt19937_64 random(17);
   std::map<ModelName, std::size_t> operations;
   std::size_t refused = 0, rounds = 0;
-  for (; rounds < fewer_if_sanitized(60'000U); ++rounds) {
+  for (; rounds < sample_size(60'000U); ++rounds) {
     const ModelName model = models[draw(random, std::size(models))];
     const LinearizableOptions options = random_options(random, model);
     History history = model_history(random, {.model = model, .most_operations = 30});

@@ -12,7 +12,7 @@
 #include "checker/testing/compact_histories.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/prepared_key.h"
-#include "checker/testing/sanitizers.h"
+#include "checker/testing/sample_size.h"
 #include "checker/testing/wing_gong.h"
 
 namespace ordeal::checker {
@@ -58,7 +58,7 @@ class MiddlingHistories : public testing::TestWithParam<MiddlingCase> {};
 
 TEST_P(MiddlingHistories, AreJudgedAsWingAndGongJudgeThem) {
   constexpr std::size_t most_pairs = 20'000;
-  constexpr int histories = fewer_if_sanitized(2'000);
+  const int histories = sample_size(2'000);
   std::mt19937_64 random(3);
   LinearizableOptions options;
   int decided = 0;

@@ -9,7 +9,7 @@
 #include "checker/linearizability/witness/brute_force.h"
 #include "checker/linearizability/zones/zones.h"
 #include "checker/testing/histories.h"
-#include "checker/testing/sanitizers.h"
+#include "checker/testing/sample_size.h"
 
 namespace ordeal::checker {
 namespace {
@@ -82,7 +82,7 @@ void expect_share(const Counts& counts, std::size_t rounds, std::size_t decided_
 
 TEST(RegisterStream, AgreesWithBruteForceAboutRandomHistoriesAndTheirFirstFailingEvent) {
   std::mt19937_64 random(3);
-  constexpr std::size_t rounds = fewer_if_sanitized(300000);
+  const std::size_t rounds = sample_size(300000);
   Counts counts;
   for (std::size_t round = 0; round < rounds; ++round) {
     const History history = random_history(random, {.most_operations = 8, .unique_values = true});
@@ -95,7 +95,7 @@ TEST(RegisterStream, AgreesWithBruteForceAboutRandomHistoriesAndTheirFirstFailin
 // Histories of a correct register with a few changed reads: in them, many more values are seen than in random ones.
 TEST(RegisterStream, AgreesWithBruteForceAboutSimulatedHistoriesThatAreBrokenHereAndThere) {
   std::mt19937_64 random(4);
-  constexpr std::size_t rounds = fewer_if_sanitized(200000);
+  const std::size_t rounds = sample_size(200000);
   Counts counts;
   for (std::size_t round = 0; round < rounds; ++round) {
     History history = simulated_history(
@@ -113,7 +113,7 @@ TEST(RegisterStream, AgreesWithBruteForceAboutSimulatedHistoriesThatAreBrokenHer
 
 TEST(RegisterStream, IsUndecidedRatherThanWrongWhereValuesRepeat) {
   std::mt19937_64 random(5);
-  constexpr std::size_t rounds = fewer_if_sanitized(100000);
+  const std::size_t rounds = sample_size(100000);
   Counts counts;
   for (std::size_t round = 0; round < rounds; ++round) {
     const History history = random_history(random, {.most_operations = 7});

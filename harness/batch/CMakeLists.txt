@@ -6,7 +6,7 @@ harness_library(batch
     import/test_importer.cc
   LINK harness_run)
 
-ordeal_test(harness_batch_test
+ordeal_test(harness_batch_test PART_OF harness_test
   SOURCES
     make_build_test.cc run_batch_test.cc throttle_test.cc
     import/test_importer_test.cc

@@ -20,7 +20,7 @@ harness_library(campaign
     sweep/attempts.cc sweep/campaign_sweeps.cc sweep/journal.cc sweep/run_sweep.cc sweep/sweep.cc sweep/sweep_report.cc
   LINK harness_study SQLite::SQLite3)
 
-ordeal_test(harness_campaign_test
+ordeal_test(harness_campaign_test PART_OF harness_test
   SOURCES
     campaign_test.cc feature_filter_test.cc numbered_run_test.cc run_profile_test.cc run_scheduler_test.cc
     coverage/behavior_curve_test.cc coverage/coverage_collector_test.cc

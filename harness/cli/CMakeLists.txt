@@ -27,12 +27,15 @@ ordeal_test(ordeal_test
     tests/adapter_targets_test.cc tests/availability_test.cc tests/campaign_command_test.cc tests/deterministic_test.cc
     tests/etcd_test.cc tests/evidence_test.cc tests/global_flags_test.cc tests/interruption_test.cc
     tests/leader_only_test.cc tests/maelstrom_test.cc tests/ordeal_test.cc tests/released_test.cc
-    tests/next_command_test.cc tests/topology_test.cc
-    tests/scenario_command_test.cc tests/slurm_test.cc tests/targets_command_test.cc tests/upstream_test.cc
+    tests/broken_servers_test.cc tests/next_command_test.cc tests/topology_test.cc
+    tests/scenario_command_test.cc tests/targets_command_test.cc tests/upstream_test.cc
   DEFINE TEST_ADAPTER="${PROJECT_SOURCE_DIR}/harness/cluster/testdata/adapter.py"
-    RELEASED="${CMAKE_CURRENT_SOURCE_DIR}/testdata/released"
+    TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata" RELEASED="${CMAKE_CURRENT_SOURCE_DIR}/testdata/released"
   LINK harness_campaign LABELS cluster RUNS ordeal raftd)
-ordeal_test(broken_servers_test SOURCES tests/broken_servers_test.cc LABELS cluster RUNS ordeal raftd)
+if(ORDEAL_FULL_TESTS)
+  ordeal_test(other_systems_test SOURCES tests/shipped_targets_test.cc tests/slurm_test.cc
+    LINK harness_campaign LABELS cluster RUNS ordeal raftd)
+endif()
 
 # What was published about transactions.
 if(ORDEAL_TESTS)
@@ -43,12 +46,13 @@ if(ORDEAL_TESTS)
 endif()
 
 # What people type.
-ordeal_test(command_line_test SOURCES tests/command_line_test.cc tests/serve_command_test.cc LINK boost_io harness_campaign RUNS ordeal raftd)
+ordeal_test(command_line_test PART_OF ordeal_test
+  SOURCES tests/command_line_test.cc tests/serve_command_test.cc LINK boost_io harness_campaign RUNS ordeal raftd)
 
 # The program on small histories.
-ordeal_test(check_history_test SOURCES tests/check_history_test.cc LINK fmt::fmt RUNS ordeal)
+ordeal_test(check_history_test PART_OF ordeal_test SOURCES tests/check_history_test.cc LINK fmt::fmt RUNS ordeal)
 # These cover the readers of all kinds of files.
-ordeal_test(aliases_test
+ordeal_test(aliases_test PART_OF harness_test
   DEFINE CONFIG_TESTDATA="${PROJECT_SOURCE_DIR}/harness/spec/testdata"
   SOURCES tests/aliases_test.cc
   LINK harness_campaign)

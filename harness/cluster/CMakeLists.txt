@@ -43,17 +43,17 @@ ordeal_test(harness_cluster_test
     sandbox/names_test.cc sandbox/network_test.cc sandbox/packet_watch_test.cc sandbox/packets_test.cc
     sandbox/partition_test.cc sandbox/probe_test.cc sandbox/refusal_test.cc sandbox/sandbox_test.cc
     sandbox/shared_loopback_test.cc sandbox/simulator_test.cc
-    sandbox/testing/world.cc
   LINK harness_cluster harness_cluster_testing
   DEFINE FAKE_NODE="$<TARGET_FILE:fake_node>" TEST_ADAPTER="${CMAKE_CURRENT_SOURCE_DIR}/testdata/adapter.py"
+    TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata"
     SHIPPED_ADAPTERS="${PROJECT_SOURCE_DIR}/configs/targets/adapters"
     SIMULATED_PROGRAMS="${PROJECT_SOURCE_DIR}/simulator/supervisor/testdata/programs.py"
   RUNS fake_node)
 
 if(ORDEAL_TESTS)
-  ordeal_library(harness_cluster_testing SOURCES clients/testing/key_value_server.cc testing/scripted_server.cc
-    LINK harness_cluster)
-  target_compile_options(harness_cluster_testing PRIVATE ${quick_to_compile})
+  ordeal_library(harness_cluster_testing PART_OF harness_testing
+    SOURCES clients/testing/key_value_server.cc sandbox/testing/world.cc testing/scripted_server.cc
+    LINK harness_cluster GTest::gmock)
   add_executable(fake_node testing/fake_node.cc)
   foreach(system Redis ZooKeeper Ovsdb PostgreSql MongoDb Maelstrom)
     add_test(NAME ShippedAdapters.UnderstandRareRepliesOf${system}

@@ -37,7 +37,7 @@ harness_library(record
 set_source_files_properties(directory/simulation_file.cc directory/test_files.cc DIRECTORY ..
                             PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-ordeal_test(harness_record_test
+ordeal_test(harness_record_test PART_OF harness_test
   SOURCES
     directory/archive_test.cc directory/compact_directory_test.cc directory/exchanges_file_test.cc
     directory/injected_schedule_test.cc directory/run_directory_test.cc directory/store_files_test.cc

@@ -21,7 +21,7 @@ harness_library(report
     text/consistency_words.cc text/coverage_words.cc text/evidence_text.cc text/headlines.cc text/verdict_words.cc
   LINK harness_verdict harness_markup)
 
-ordeal_test(harness_report_test
+ordeal_test(harness_report_test PART_OF harness_test
   SOURCES
     comparison_test.cc escape_test.cc junit_test.cc table_test.cc
     html/leader_spans_test.cc html/markup_test.cc html/operation_explorer_test.cc html/report_html_test.cc
@@ -31,8 +31,8 @@ ordeal_test(harness_report_test
   LINK harness_report harness_report_testing)
 
 if(ORDEAL_TESTS)
-  add_library(harness_report_testing STATIC testing/sample_runs.cc testing/well_formed.cc)
-  target_link_libraries(harness_report_testing PUBLIC harness_report)
-  add_executable(report_samples testing/report_samples.cc)  # for looking at the reports
+  ordeal_library(harness_report_testing PART_OF harness_testing
+    SOURCES testing/sample_runs.cc testing/well_formed.cc LINK harness_report)
+  add_executable(report_samples ${only_in_full_tier} testing/report_samples.cc)  # for looking at the reports
   target_link_libraries(report_samples PRIVATE harness_report_testing)
 endif()

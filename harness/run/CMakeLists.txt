@@ -18,10 +18,9 @@ harness_library(run
     load/recovery.cc
   LINK harness_report ${CMAKE_DL_LIBS})
 
-ordeal_test(harness_run_test
+ordeal_test(harness_run_test PART_OF harness_cluster_test
   SOURCES
     run_outcome_test.cc
-    ../cluster/sandbox/testing/world.cc
     evidence/frozen_copies_test.cc
     executor/executor_test.cc executor/fault_driver_test.cc executor/outcome_test.cc executor/progress_test.cc
     executor/resource_watch_test.cc
@@ -31,11 +30,11 @@ ordeal_test(harness_run_test
   LINK harness_run harness_cluster_testing harness_load_testing)
 
 # A correct raftd of one node, for tests and the benchmark.
-ordeal_library(harness_load_testing SOURCES testing/register_stub.cc LINK harness_transport)
-ordeal_program(load-bench SOURCES load/load_bench.cc LINK harness_run harness_load_testing)
+ordeal_library(harness_load_testing PART_OF harness_testing SOURCES testing/register_stub.cc LINK harness_transport)
+ordeal_program(load-bench ${only_in_full_tier} SOURCES load/load_bench.cc LINK harness_run harness_load_testing)
 
 # The test makes four hosts itself, each with an sshd.
-if(ORDEAL_TESTS)
+if(ORDEAL_FULL_TESTS)
   add_test(NAME Hosts.RunNodesAndAreLeftAsTheyWere COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/agent/hosts_test.py $<TARGET_FILE:ordeal>)
   set_tests_properties(Hosts.RunNodesAndAreLeftAsTheyWere PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 1200 LABELS cluster COST 200)
 endif()

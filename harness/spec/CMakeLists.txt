@@ -22,7 +22,7 @@ harness_library(spec
     target/target.cc target/target_file.cc target/target_variables.cc target/templates_section.cc
   LINK harness_transport checker_formats nemesis_plan workloads yaml-cpp)
 
-ordeal_test(harness_spec_test
+ordeal_test(harness_spec_test PART_OF harness_test
   SOURCES
     testdata_test.cc
     generate/growth_script_test.cc generate/mutate_test.cc generate/random_script_test.cc
@@ -33,4 +33,4 @@ ordeal_test(harness_spec_test
     target/access_section_test.cc target/client_abilities_test.cc target/loopback_section_test.cc target/pace_test.cc
     target/roles_test.cc target/target_test.cc
   LINK harness_spec
-  DEFINE MUTANTS="${PROJECT_SOURCE_DIR}/target-raftd/mutants")
+  DEFINE MUTANTS="${PROJECT_SOURCE_DIR}/target-raftd/mutants" TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")

@@ -14,7 +14,7 @@ harness_library(study
     target/ci_files.cc target/test_result.cc
   LINK harness_batch)
 
-ordeal_test(harness_study_test
+ordeal_test(harness_study_test PART_OF harness_test
   SOURCES
     bisect/git_bisect_test.cc
     bundle/issue_text_test.cc bundle/open_bundle_test.cc bundle/target_files_test.cc

@@ -12,7 +12,7 @@ harness_library(text
     escape.cc json_field.cc quantities.cc sha256.cc terminal_text.cc
   LINK harness_embedded checker os Boost::json OpenSSL::Crypto ${RE2_LIBRARY})
 
-ordeal_test(harness_text_test
+ordeal_test(harness_text_test PART_OF harness_test
   SOURCES
     quantities_test.cc terminal_text_test.cc
   LINK harness_text)

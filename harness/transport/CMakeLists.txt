@@ -7,7 +7,7 @@ harness_library(transport
     transport.cc url.cc
   LINK harness_text boost_io OpenSSL::SSL ZLIB::ZLIB ${BOOST_URL_LIBRARY})
 
-ordeal_test(harness_transport_test
+ordeal_test(harness_transport_test PART_OF harness_test
   SOURCES
     base64_test.cc message_io_test.cc url_test.cc
   LINK harness_transport)

@@ -13,7 +13,7 @@ harness_library(verdict
     resources/machine.cc resources/memory_guard.cc resources/parallel.cc
   LINK harness_cluster)
 
-ordeal_test(harness_verdict_test
+ordeal_test(harness_verdict_test PART_OF harness_test
   SOURCES
     check_run_test.cc growth_check_test.cc obligations_test.cc online_check_test.cc outside_files_test.cc
     raft_finding_test.cc sdk_finding_test.cc stage_findings_test.cc

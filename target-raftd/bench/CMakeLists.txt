@@ -16,4 +16,6 @@ ordeal_library(raftd_bench SOURCES
 
 ordeal_program(raftd-bench SOURCES main.cc LINK raftd_bench)
 
-ordeal_test(raftd_bench_test SOURCES bench_test.cc LINK raftd_bench)
+if(ORDEAL_FULL_TESTS)
+  ordeal_test(raftd_bench_test SOURCES bench_test.cc LINK raftd_bench)
+endif()

@@ -3,14 +3,17 @@
 #
 #   cmake --build --preset release --target mutants        what `ordeal mutants` runs
 #   cmake --build --preset release --target sim-mutants    what target-raftd/mutants/simulate runs
-#   cmake --build --preset release --target mutant-sources only compiles the patched sources, as test.sh does when
-#                                                                 raftd changed lately
+#   cmake --build --preset release --target mutant-sources only compiles the patched sources, as `./test.sh full` does
 #
 # A new patch needs no line here: the folder is the list, so that adding one is adding one file.
 include(${PROJECT_SOURCE_DIR}/cmake/mutants.cmake)
 file(GLOB patches CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.patch)
 
-add_custom_target(mutant-sources)
+if(ORDEAL_FULL_TESTS)
+  add_custom_target(mutant-sources ALL)
+else()
+  add_custom_target(mutant-sources)
+endif()
 add_custom_target(mutants)
 add_dependencies(mutants raftd)
 add_custom_target(sim-mutants)
@@ -27,7 +30,7 @@ foreach(patch ${patches})
 endforeach()
 
 if(ORDEAL_TESTS)
-  # test.sh compiles them now and then; this says at once, and without building, which patches went stale.
+  # Only the full tier compiles all mutants. This test finds a stale patch without a build.
   add_test(NAME Mutants.EveryPatchApplies COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/apply --check ${patches})
 endif()
 

@@ -46,7 +46,6 @@ std::string mended(std::string_view input) {
 
 void read_both_ways(std::string_view text) {
   const CountedMemory memory;
-  std::string error;
   const Outcome compact = outcome_of([&] {
     TextBytes bytes(text);
     BinaryStream stream(bytes, "h");

@@ -11,7 +11,7 @@
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
 #include "checker/testing/prepared_key.h"
-#include "checker/testing/sanitizers.h"
+#include "checker/testing/sample_size.h"
 
 namespace ordeal::checker {
 namespace {
@@ -37,7 +37,7 @@ class AppendsAgainstBruteForce : public testing::TestWithParam<Drawn> {};
 
 TEST_P(AppendsAgainstBruteForce, TheOrderOfAppendsIsNeverWrong) {
   const Drawn& param = GetParam();
-  const std::uint64_t histories = fewer_if_sanitized(param.histories);
+  const std::uint64_t histories = sample_size(param.histories);
   std::mt19937_64 random(11);
   std::uint64_t decided = 0, linearizable = 0;
   for (std::uint64_t i = 0; i < histories; ++i) {

@@ -11,7 +11,7 @@
 #include "checker/linearizability/search/depth_first.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/prepared_key.h"
-#include "checker/testing/sanitizers.h"
+#include "checker/testing/sample_size.h"
 
 namespace ordeal::checker {
 namespace {
@@ -32,7 +32,7 @@ struct StageCase {
 class Stages : public testing::TestWithParam<StageCase> {};
 
 TEST_P(Stages, NeverContradictTheBruteForce) {
-  constexpr int histories = fewer_if_sanitized(150'000);
+  const int histories = sample_size(150'000);
   std::array<FrontierStage, 11> stages = {
       {{"exact", {.width = 4096, .may_drop = false}},
        {"beam of one", {.width = 1}},

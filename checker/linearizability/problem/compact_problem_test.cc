@@ -11,7 +11,7 @@
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
 #include "checker/testing/prepared_key.h"
-#include "checker/testing/sanitizers.h"
+#include "checker/testing/sample_size.h"
 
 namespace ordeal::checker {
 namespace {
@@ -36,7 +36,7 @@ class CompactAndFull : public testing::TestWithParam<ModelName> {};
 TEST_P(CompactAndFull, GiveTheAnswerOfTheBruteForce) {
   std::mt19937_64 random(3);
   std::size_t linearizable = 0;
-  constexpr std::size_t histories = fewer_if_sanitized(100'000);
+  const std::size_t histories = sample_size(100'000);
   for (std::size_t i = 0; i < histories; ++i) {
     SCOPED_TRACE(i);
     LinearizableOptions options{.model = GetParam()};

@@ -10,7 +10,7 @@
 #include "checker/testing/histories.h"
 #include "checker/testing/model_histories.h"
 #include "checker/testing/prepared_key.h"
-#include "checker/testing/sanitizers.h"
+#include "checker/testing/sample_size.h"
 
 namespace ordeal::checker {
 namespace {
@@ -27,7 +27,7 @@ class RevisionsAgainstBruteForce : public testing::TestWithParam<Drawn> {};
 
 TEST_P(RevisionsAgainstBruteForce, TheOrderOfRevisionsIsNeverWrong) {
   const Drawn& param = GetParam();
-  const std::uint64_t histories = fewer_if_sanitized(param.histories);
+  const std::uint64_t histories = sample_size(param.histories);
   std::mt19937_64 random(13);
   std::uint64_t decided = 0, linearizable = 0;
   const LinearizableOptions options{.model = ModelName::kv_revisions};

@@ -8,7 +8,7 @@
 #include "checker/linearizability/search/search_workspace.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/prepared_key.h"
-#include "checker/testing/sanitizers.h"
+#include "checker/testing/sample_size.h"
 
 namespace ordeal::checker {
 namespace {
@@ -51,8 +51,7 @@ class Twin : public testing::TestWithParam<TwinCase> {};
 TEST_P(Twin, AgreesWithTheSearchOnEveryRandomHistory) {
   std::mt19937_64 random(1);
   const TwinCase& param = GetParam();
-  for (std::uint64_t i = 0; i < fewer_if_sanitized(param.histories) && !HasFatalFailure() && !HasNonfatalFailure();
-       ++i) {
+  for (std::uint64_t i = 0; i < sample_size(param.histories) && !HasFatalFailure() && !HasNonfatalFailure(); ++i) {
     LinearizableOptions options = options_for(param.model);
     options.failed_cas = static_cast<FailedCas>(draw(random, 3));
     SCOPED_TRACE(testing::Message() << "history " << i << ", failed_cas " << static_cast<int>(options.failed_cas));

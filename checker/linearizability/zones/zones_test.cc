@@ -9,7 +9,7 @@
 #include "checker/linearizability/search/search.h"
 #include "checker/testing/histories.h"
 #include "checker/testing/prepared_key.h"
-#include "checker/testing/sanitizers.h"
+#include "checker/testing/sample_size.h"
 
 namespace ordeal::checker {
 namespace {
@@ -75,7 +75,7 @@ void expect_share(const Counts& counts, std::size_t rounds, std::size_t decided_
 
 TEST(Zones, AgreesWithBruteForceAboutRandomHistoriesWithUniqueValues) {
   std::mt19937_64 random(13);
-  constexpr std::size_t rounds = fewer_if_sanitized(200000);
+  const std::size_t rounds = sample_size(200000);
   Counts counts;
   for (std::size_t round = 0; round < rounds; ++round) {
     const History history = random_history(random, {.most_operations = 8, .unique_values = true});
@@ -87,7 +87,7 @@ TEST(Zones, AgreesWithBruteForceAboutRandomHistoriesWithUniqueValues) {
 
 TEST(Zones, AgreesWithBruteForceWhereValuesRepeat) {
   std::mt19937_64 random(14);
-  constexpr std::size_t rounds = fewer_if_sanitized(300000);
+  const std::size_t rounds = sample_size(300000);
   Counts counts;
   for (std::size_t round = 0; round < rounds; ++round) {
     const History history = random_history(random, {.most_operations = 8});
@@ -100,7 +100,7 @@ TEST(Zones, AgreesWithBruteForceWhereValuesRepeat) {
 
 TEST(Zones, AgreesWithBruteForceAboutSimulatedHistoriesThatAreBrokenHereAndThere) {
   std::mt19937_64 random(15);
-  constexpr std::size_t rounds = fewer_if_sanitized(200000);
+  const std::size_t rounds = sample_size(200000);
   Counts counts;
   for (std::size_t round = 0; round < rounds; ++round) {
     History history = simulated_history(random, {.operations = 4 + draw(random, 7),

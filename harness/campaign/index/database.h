@@ -68,7 +68,7 @@ class Database {
   template <typename... Values>
   Statement prepare(const std::string& sql, const Values&... values) {
     Statement statement(database_.get(), file_, sql);
-    int at = 0;
+    [[maybe_unused]] int at = 0;
     (statement.bind(++at, values), ...);
     return statement;
   }

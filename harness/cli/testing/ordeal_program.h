@@ -20,6 +20,7 @@
 #include <thread>
 #include <vector>
 
+#include "harness/cli/testing/simulated.h"
 #include "harness/report/testing/text_parts.h"
 #include "nemesis/inject/testing/machine_needs.h"
 
@@ -192,13 +193,15 @@ class OrdealRunsOnClusters : public OrdealRuns {
   }
 };
 
-// Whether a campaign says that it played so many runs without a failure. On a busy machine some are inconclusive.
-inline bool played_without_failure(const std::string& summary, int runs) {
-  for (int silent = 1; silent < runs; ++silent) {
-    const std::string passed = runs - silent == 1 ? "1 run" : std::to_string(runs - silent) + " runs";
-    if (contains(summary, "; " + passed + " passed, " + std::to_string(silent) + " inconclusive")) return true;
+// The same in virtual time. A simulated request is expensive, so the plan has a rate.
+class OrdealRunsSimulated : public OrdealRunsOnClusters {
+ protected:
+  void SetUp() override {
+    OrdealRunsOnClusters::SetUp();
+    write_all(folder_ / "short.yaml", std::string(plan_text) + "rate: 100\n");
   }
-  return contains(summary, "; " + std::to_string(runs) + " runs passed\n");
-}
+
+  Finished ordeal(const Words& arguments) { return OrdealRuns::ordeal(simulated(arguments)); }
+};
 
 }  // namespace ordeal::harness

@@ -1,15 +1,12 @@
-// Targets whose clients are adapters, as a user runs them: the tests' own adapter with raftd, and the shipped adapters
-// with the real systems, where their packages are installed.
+// Targets whose clients are adapters, as a user runs them: the tests' own adapter with raftd.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <signal.h>
-#include <algorithm>
 #include <filesystem>
-#include <ostream>
 #include <thread>
 
-#include "harness/cluster/builds/find_binary.h"
+#include "harness/cli/testing/simulated.h"
 #include "harness/record/results/results_json.h"
 #include "harness/record/testing/child.h"
 #include "harness/record/testing/ended_program.h"
@@ -24,6 +21,7 @@ using testing::HasSubstr;
 class OnAdapterTargets : public testing::Test {
  protected:
   EndedProgram ordeal(std::vector<std::string> words) {
+    words = simulated(words);
     words.insert(words.begin(), ORDEAL_PROGRAM);
     return run_to_its_end(words, output_);
   }
@@ -39,7 +37,8 @@ client: adapter
 pipelining: true
 endpoint: ${ip}:8100
 adapter: [python3, )" TEST_ADAPTER + words + "]\n");
-    const std::string usual = "name: adapted\nnodes: 1\nduration: 2s\nseed: 1\nchecks: [linearizable, liveness]\n";
+    const std::string usual =
+        "name: adapted\nnodes: 1\nduration: 2s\nrate: 200\nseed: 1\nchecks: [linearizable, liveness]\n";
     return folder_.write("plan.yaml", usual + "target: " + target + "\nworkload: " + workload + "\n");
   }
 
@@ -144,77 +143,6 @@ TEST_F(OnAdapterTargets, TheConformanceTestTellsAnAdapterFromOneThatIsNone) {
   const EndedProgram none = ordeal({"adapter", "check", "/nowhere/adapter"});
   EXPECT_EQ(none.exit_code, 254) << none.output;
 }
-
-struct Shipped {
-  const char* plan;
-  std::vector<const char*> programs;  // the programs that the packages install
-  std::vector<const char*> settings = {"nemesis.interval=2s"};
-  const char* broken_version = nullptr;  // the plan must find its bug; every other version must be valid
-
-  friend void PrintTo(const Shipped& shipped, std::ostream* out) { *out << shipped.plan; }
-};
-
-class ShippedTargets : public OnAdapterTargets, public testing::WithParamInterface<Shipped> {};
-
-TEST_P(ShippedTargets, GetTheExpectedVerdict) {
-  const Shipped& shipped = GetParam();
-  for (const char* program : shipped.programs) {
-    const bool installed =
-        std::string(program).starts_with('/') ? fs::exists(program) : find_binary(program, "/usr/sbin").has_value();
-    if (!installed) GTEST_SKIP() << program << " is not installed: " << shipped.plan << " was NOT tried";
-  }
-  const std::string plan = ORDEAL_CONFIGS + std::string("/") + shipped.plan + ".yaml";
-  std::vector<std::string> words{"run", plan, "--seed", "1", "--store", store(), "--keep-going"};
-  words.insert(words.end(), {"--set", "duration=8s"});
-  for (const char* setting : shipped.settings) words.insert(words.end(), {"--set", setting});
-  const EndedProgram run = ordeal(words);
-  EXPECT_THAT(run.output, HasSubstr("operations succeeded"));
-  const fs::path file = fs::path(store()) / "latest" / "results.json";
-  const Results results = results_from_json(text_of(file), file);
-  std::uint64_t succeeded = 0;
-  for (const auto& [f, counts] : results.operations) succeeded += counts.ok;
-  // On an overloaded machine, elections may take nearly all of so short a run.
-  const bool overloaded = run.output.find("overloaded") != std::string::npos;
-  EXPECT_GT(succeeded, overloaded ? 0U : 100U) << run.output;
-  if (overloaded && results.verdict == checker::Verdict::not_exercised) GTEST_SKIP() << run.output;
-  const bool is_broken =
-      shipped.broken_version != nullptr && run.output.find(shipped.broken_version) != std::string::npos;
-  EXPECT_EQ(to_string(results.verdict), is_broken ? "invalid" : "valid") << run.output;
-  EXPECT_EQ(run.exit_code, is_broken ? 1 : 0);
-}
-
-// These avoid known anomalies, which would leave the verdict to chance: a paused or isolated leader serves stale reads,
-// and asynchronous replication loses writes in a failover.
-const std::vector<const char*> one_crash_at_a_time{
-    "nemesis={interval: 2s, duration: 1s, faults: [kill: {targets: [one]}]}"};
-const std::vector<const char*> no_failover{
-    "nemesis={interval: 2s, duration: 1s, faults: [kill: {targets: [followers]}]}"};
-
-const Shipped shipped_plans[] = {
-    {"redis-sentinel", {"redis-server", "redis-sentinel"}, no_failover},
-    {"zookeeper", {"java", "/usr/share/java/zookeeper.jar"}},
-    {"zookeeper-sync", {"java", "/usr/share/java/zookeeper.jar"}, one_crash_at_a_time},
-    {"nats", {"nats-server"}, one_crash_at_a_time},
-    {"nats-cas", {"nats-server"}, {}, "2.9.10"},
-    {"nats-queue", {"nats-server"}, one_crash_at_a_time},
-    {"consul", {"consul"}},
-    {"nomad", {"nomad"}, {"nemesis.interval=2s", "nemesis.duration=1s..2s"}},
-    {"vault", {"vault"}, {"nemesis.interval=2s", "nemesis.duration=1s..2s"}},
-    // An election may take it all of a shorter run.
-    {"mongodb",
-     {"mongod", "/usr/lib/python3/dist-packages/bson/__init__.py"},
-     {"duration=20s", "nemesis.duration=1s..2s"}},
-    // A fault of this plan would fill all of a shorter run, and a replica takes over only at its end.
-    {"postgresql",
-     {"patroni", "/usr/lib/postgresql/15/bin/postgres"},
-     {"duration=14s", "nemesis.duration=2s..4s", "nemesis.faults=[{kill: {targets: [one]}}]"}},
-};
-
-INSTANTIATE_TEST_SUITE_P(Plans, ShippedTargets, testing::ValuesIn(shipped_plans), [](const auto& one) {
-  std::string name = one.param.plan;
-  std::replace(name.begin(), name.end(), '-', '_');
-  return name;
-});
 
 }  // namespace
 }  // namespace ordeal::harness

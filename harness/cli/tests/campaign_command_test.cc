@@ -60,15 +60,17 @@ steps:
   const Finished run = ordeal({"scenario", "./long.yaml", "--time-limit", "2s", "--run-dir", "recorded", "--compact"});
   ASSERT_EQ(run.exit_code, 0) << run.out << run.err;
   const Finished replay = ordeal({"replay", "recorded", "--times", "1"});
-  EXPECT_TRUE(contains(replay.err, "passed") || contains(replay.err, "overloaded")) << replay.err;
+  EXPECT_TRUE(contains(replay.err, "passed")) << replay.err;
   EXPECT_FALSE(contains(read_all(only_folder_in(folder_ / "store") / "scenario/long.yaml"), "1h"));
 }
 
-TEST_F(OrdealRunsOnClusters, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
-  write_all(folder_ / "night.yaml",
-            std::string("name: night\nseeds: [1, 2]\njobs: 1\nplans:\n  - {plan: ./short.yaml, set: [duration=3s]}\n"
-                        "  - {plan: ./short.yaml, name: stale, ") +
-                stale + "}\n");
+TEST_F(OrdealRunsSimulated, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
+  write_all(
+      folder_ / "night.yaml",
+      std::string(
+          "name: night\nseeds: [1, 2]\njobs: 1\nreplays: 1\nplans:\n  - {plan: ./short.yaml, set: [duration=3s]}\n"
+          "  - {plan: ./short.yaml, name: stale, ") +
+          stale + "}\n");
   const Finished night = ordeal({"campaign", "night.yaml", "--notify", "cat > told", "--scratch", "disk"});
   ASSERT_EQ(night.exit_code, 1) << night.out << night.err;
   // A follower lags without a partition, too. If only one of the runs sees that first, their fingerprints differ.
@@ -92,10 +94,11 @@ TEST_F(OrdealRunsOnClusters, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
   EXPECT_TRUE(contains(merged.out, alike ? "no new failure, 1 known" : "no new failure, 2 known")) << merged.out;
 }
 
-TEST_F(OrdealRunsOnClusters, HuntUntilTheFirstNewFailureWithAProgramOfOnesOwn) {
+TEST_F(OrdealRunsSimulated, HuntUntilTheFirstNewFailureWithAProgramOfOnesOwn) {
   const std::string raftd = (fs::path(ORDEAL_PROGRAM).parent_path() / "raftd").string();
   write_all(folder_ / "hunt.yaml",
-            std::string("name: hunt\nseeds: [1, 2, 3]\njobs: 1\nplans:\n  - {plan: ./short.yaml, ") + stale + "}\n");
+            std::string("name: hunt\nseeds: [1, 2, 3]\njobs: 1\nreplays: 1\nplans:\n  - {plan: ./short.yaml, ") +
+                stale + "}\n");
   const Finished hunt = ordeal({"campaign", "hunt.yaml", "--binary", raftd, "--stop-on-failure"});
   EXPECT_EQ(hunt.exit_code, 1) << hunt.out << hunt.err;
   EXPECT_TRUE(contains(hunt.err, "FAILED        short on " + raftd)) << hunt.err;
@@ -146,7 +149,7 @@ TEST_F(OrdealRunsOnClusters, FindByExperimentWhichFaultANewFailureNeeds) {
 }
 
 // Local reads are stale only at followers, as long as the leader stays.
-TEST_F(OrdealRunsOnClusters, SendRequestsOnlyToTheLeaderIfPinnedToIt) {
+TEST_F(OrdealRunsSimulated, SendRequestsOnlyToTheLeaderIfPinnedToIt) {
   const Finished run = ordeal({"run", "./short.yaml", "--run-dir", "run", "--set", "pin=leader", "workload.read=local",
                                "nemesis.faults=[]", "duration=2s"});
   EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
@@ -203,7 +206,7 @@ TEST_F(OrdealRunsOnClusters, FailABuildThatCrashesDuringItsCalibration) {
   EXPECT_EQ(run.exit_code, 1) << run.err;
 }
 
-TEST_F(OrdealRunsOnClusters, LeaveOutScenariosThatTheTargetCannotPlay) {
+TEST_F(OrdealRunsSimulated, LeaveOutScenariosThatTheTargetCannotPlay) {
   write_all(folder_ / "fixed.yaml", "extends: raftd\nname: fixed\nmembers: ~\n");
   write_all(folder_ / "night.yaml", "{name: night, seeds: [1], plans: [{scenario: replace-a-server}, ./short.yaml]}");
   const Finished night = ordeal({"campaign", "night.yaml", "--target", "./fixed.yaml"});
@@ -224,11 +227,11 @@ TEST_F(OrdealRunsOnClusters, AreNotBegunAgainAndAgainWhereNoneComesToAnything) {
   EXPECT_TRUE(contains(unknown.err, "did you mean split-brain?")) << unknown.err;
 }
 
-TEST_F(OrdealRunsOnClusters, GoOnWithACampaignThatWasInterrupted) {
+TEST_F(OrdealRunsSimulated, GoOnWithACampaignThatWasInterrupted) {
   write_all(folder_ / "night.yaml",
             "name: night\nseeds: [1, 2, 3]\njobs: 1\nplans: [{plan: ./short.yaml, set: [duration=3s]}]\n");
   for (const int signal : {SIGTERM, SIGKILL}) {
-    Ordeal campaign(folder_, {"campaign", "night.yaml", signal == SIGTERM ? "--json" : "--resume"});
+    Ordeal campaign(folder_, simulated({"campaign", "night.yaml", signal == SIGTERM ? "--json" : "--resume"}));
     campaign.await_text("short on ");
     ASSERT_TRUE(campaign.running()) << campaign.wait().err;
     ::kill(campaign.pid(), signal);
@@ -237,13 +240,13 @@ TEST_F(OrdealRunsOnClusters, GoOnWithACampaignThatWasInterrupted) {
   EXPECT_EQ(ordeal({"campaign", "merge", "store", "--store", "all"}).exit_code, 2) << "a part of it is missing";
   const Finished rest = ordeal({"campaign", "night.yaml", "--resume"});
   EXPECT_EQ(rest.exit_code, 0) << rest.out << rest.err;
-  EXPECT_TRUE(played_without_failure(rest.out, 3)) << rest.out;
+  EXPECT_TRUE(contains(rest.out, "; 3 runs passed\n")) << rest.out;
   EXPECT_EQ(ordeal({"campaign", "night.yaml", "--resume"}).exit_code, 254) << "it was ended";
 }
 
 constexpr const char* one_short_run = "jobs: 1\nbudget: 1s\nplans: [{plan: ./short.yaml, set: [duration=2s]}]\n";
 
-TEST_F(OrdealRunsOnClusters, DeleteExpiredRunsEvenIfEveryRunPasses) {
+TEST_F(OrdealRunsSimulated, DeleteExpiredRunsEvenIfEveryRunPasses) {
   write_all(folder_ / "night.yaml", std::string("name: night\n") + one_short_run);
   const Finished first = ordeal({"campaign", "night.yaml"});
   const fs::path expired = only_folder_in(folder_ / "store/campaigns/night") / "00001";
@@ -260,7 +263,7 @@ TEST_F(OrdealRunsOnClusters, ReportAHarnessFailureOfAReplayInTheExitCode) {
   EXPECT_EQ(replay.exit_code, 255);
 }
 
-TEST_F(OrdealRunsOnClusters, ReportAFailedBuildInEveryOutputAndEscapeNames) {
+TEST_F(OrdealRunsSimulated, ReportAFailedBuildInEveryOutputAndEscapeNames) {
   write_all(folder_ / "night.yaml", std::string(R"(name: "<b>\e[2J"
 builds: [{name: "main\e[2J"}, {name: unbuildable, command: "false", binary: x}]
 )") + one_short_run);

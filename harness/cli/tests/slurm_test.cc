@@ -11,6 +11,7 @@
 namespace ordeal::harness {
 namespace {
 
+// These runs use real time, so that they are still going when a test interrupts them.
 class OnSlurm : public OrdealRunsOnClusters {
  protected:
   void SetUp() override {
@@ -20,8 +21,9 @@ class OnSlurm : public OrdealRunsOnClusters {
       GTEST_SKIP() << *missing << " is not installed: campaigns on Slurm were NOT tried";
     }
     cluster_.emplace(folder_ / "slurm");
-    write_all(folder_ / "night.yaml",
-              "name: night\nseeds: [1, 2, 3, 4]\njobs: 1\nplans: [{plan: ./short.yaml, set: [duration=2s]}]\n");
+    write_all(
+        folder_ / "night.yaml",
+        "name: night\nseeds: [1, 2, 3, 4]\njobs: 1\nplans: [{plan: ./short.yaml, set: [duration=4s, rate=200]}]\n");
   }
   void TearDown() override {
     cluster_.reset();
@@ -45,7 +47,7 @@ TEST_F(OnSlurm, ANightThatLosesItsNodesIsPlayedToItsEnd) {
   cluster_->lose_all_nodes();
   const Finished night = campaign.wait();
   EXPECT_EQ(night.exit_code, 0) << night.out << night.err;
-  EXPECT_TRUE(played_without_failure(night.out, 4)) << night.out;
+  EXPECT_TRUE(contains(night.out, "; 4 runs passed\n")) << night.out;
   EXPECT_EQ(read_all(folder_ / "told"), night.out);
   EXPECT_TRUE(contains(night.err, "ended early; resubmitting the shard")) << night.err;
   for (const char* file : {"campaign.html", "00001/report.html", "00004/report.html", "shards/2.log"}) {
@@ -75,7 +77,7 @@ TEST_F(OnSlurm, ANightThatIsInterruptedLeavesNoJobAndGoesOnLater) {
   EXPECT_EQ(cluster_->ask({"squeue", "--noheader", "--states=running,pending"}).output, "");
   const Finished rest = ordeal(on_two_nodes({"--resume"}));
   EXPECT_EQ(rest.exit_code, 0) << rest.out << rest.err;
-  EXPECT_TRUE(played_without_failure(rest.out, 4)) << rest.out;
+  EXPECT_TRUE(contains(rest.out, "; 4 runs passed\n")) << rest.out;
 }
 
 TEST_F(OnSlurm, WhatSlurmRefusesIsSaidInItsWords) {

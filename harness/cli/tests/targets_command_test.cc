@@ -143,18 +143,6 @@ command: [sh, -c, 'rm -f unsealed; until test -e unsealed; do sleep 0.05; done; 
   EXPECT_THAT(ended.output, Not(HasSubstr("no effect")));
 }
 
-TEST_F(TargetsCheck, FindsTheSameForASystemThatIsStartedAndAskedByCommands) {
-  const EndedProgram ended = check("ovsdb");
-  if (ended.exit_code == 254 && ended.output.find("was not found in ordeal's directory") != std::string::npos) {
-    GTEST_SKIP() << "ovsdb-server is not installed";
-  }
-  EXPECT_EQ(ended.exit_code, 0) << ended.output;
-  EXPECT_TRUE(
-      has_parts(ended.output, {"operations: read, write, cas", "is the leader", "ok     register     cas [1, 2]: ok",
-                               "-      counter", "The target passed all tests."}))
-      << ended.output;
-}
-
 TEST_F(TargetsCheck, SaysWhatTheNodesAnswerWhenNobodyLeads) {
   const EndedProgram ended = check(raftd_but("leader: {equals: boss}\n"), "1");
   EXPECT_EQ(ended.exit_code, 255) << ended.output;

@@ -54,7 +54,6 @@ TEST(BringUp, GivesNodesTheirEnvironmentAndTheFirstItsOwnWords) {
 
 TEST(BringUp, DoesItsStepsInOrderUntilTheySucceed) {
   Target target = fake_target();
-  const std::string log = "../log";
   target.setup = {
       {.when = SetupStep::When::first_ready, .question = script("echo first ${node} >> ../log")},
       {.question = script("echo try >> ../tries; test $(wc -l < ../tries) -ge 3")},

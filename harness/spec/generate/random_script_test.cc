@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "checker/testing/sanitizers.h"
+#include "checker/testing/sample_size.h"
 #include "harness/spec/generate/best_addition.h"
 #include "harness/spec/generate/profile.h"
 #include "harness/spec/schema/input_file.h"
@@ -46,7 +46,7 @@ std::vector<Script> scripts_for(const std::string& target_name, std::uint64_t se
 }
 
 TEST(RandomScript, IsSupportedByEveryTargetWithALeaderAndDependsOnlyOnTheSeed) {
-  constexpr std::uint64_t seeds = checker::fewer_if_sanitized(50U);
+  const std::uint64_t seeds = checker::sample_size(50U);
   for (const std::string& name : yaml_files(std::filesystem::path(ORDEAL_CONFIGS) / "targets")) {
     const Target target = load_target(name, ORDEAL_CONFIGS);
     if (!target.leader) continue;
@@ -70,7 +70,7 @@ TEST(RandomScript, RespectsTheSizeStorageAndExclusionsThatATargetDeclares) {
   Target target = load_target("raftd", ORDEAL_CONFIGS);
   target.unsupported_workloads = {"counter"};
   target.unsupported_faults = {"io-error", "corrupt-file"};
-  for (int seed = 0; seed < checker::fewer_if_sanitized(280); ++seed) {
+  for (int seed = 0; seed < checker::sample_size(280); ++seed) {
     target.nodes = {1 + seed % 7, 1 + seed % 7};
     target.is_volatile = seed % 2 == 0;
     const Script script = random_script(static_cast<std::uint64_t>(seed), target);
@@ -186,7 +186,7 @@ TEST(RandomScript, DelaysMessagesInProportionToTheElectionTimeout) {
 
 // The oracles would otherwise blame the target for a fault that the script has left active.
 TEST(RandomScript, HealsEveryFaultAndRequiresALeaderOnlyAmongNodesThatNoFaultAffects) {
-  for (const Script& script : scripts_for("raftd", checker::fewer_if_sanitized(200U))) {
+  for (const Script& script : scripts_for("raftd", checker::sample_size(200U))) {
     walk(script, [&](const Step& step, const std::vector<Inject>& active) {
       const auto* leader = awaited<Leader>(step);
       if (leader == nullptr || std::get<Await>(step.action).may_not_happen) return;

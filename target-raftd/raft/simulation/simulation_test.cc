@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <string>
 #include <vector>
 
@@ -16,19 +17,8 @@ namespace {
 // Each range is a test of its own, so that several cores share the work.
 class Seeds : public testing::TestWithParam<std::uint64_t> {};
 
-// Sanitizers make everything many times slower, and look for other bugs than wrong decisions: fewer seeds are enough.
-#if defined(__has_feature)
-#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
-#define RAFTD_SANITIZED
-#endif
-#elif defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-#define RAFTD_SANITIZED
-#endif
-#ifdef RAFTD_SANITIZED
-constexpr std::uint64_t seeds_per_range = 100;
-#else
-constexpr std::uint64_t seeds_per_range = 1000;  // raftd-sim can run far more, for example over a night
-#endif
+// test.sh sets the variable in its default tier and under sanitizers. raftd-sim can run far more seeds.
+const std::uint64_t seeds_per_range = std::getenv("ORDEAL_QUICK_SAMPLES") != nullptr ? 100 : 1000;
 
 // About a quarter of what a thousand seeds once showed. If the simulation tests less some day, this fails.
 struct Floor {
