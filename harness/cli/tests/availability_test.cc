@@ -7,7 +7,7 @@
 namespace ordeal::harness {
 namespace {
 
-class Availability : public OrdealRunsOnClusters {
+class Availability : public OrdealRunsSimulated {
  protected:
   // Three nodes, one of which is paused at any time, each time another one. From its third second until `asleep_until`,
   // the whole cluster refuses every request.
@@ -42,7 +42,7 @@ TEST_F(Availability, OfOneThatNeverSleepsIsNot) {
   EXPECT_EQ(awake.exit_code, 0) << awake.out << awake.err;
 }
 
-using NeedlessElections = OrdealRunsOnClusters;
+using NeedlessElections = OrdealRunsSimulated;
 
 TEST_F(NeedlessElections, AreFoundInAClusterWithoutPreVote) {
   const Finished run = ordeal(

@@ -142,9 +142,8 @@ std::vector<BrokenServer> broken_servers() {
   return servers;
 }
 
-class BrokenServers : public OrdealRunsOnClusters, public testing::WithParamInterface<BrokenServer> {
+class BrokenServers : public OrdealRunsSimulated, public testing::WithParamInterface<BrokenServer> {
  protected:
-  // On a busy machine, a short run completes too few operations for a verdict, and is repeated with a longer duration.
   Finished run_on(const BrokenServer& server, const std::string& recovery) {
     write_all(folder_ / "store.yaml", target_yaml(server));
     write_all(folder_ / "store.proto",
@@ -154,12 +153,7 @@ class BrokenServers : public OrdealRunsOnClusters, public testing::WithParamInte
         fmt::format("{{name: defect, target: ./store.yaml, nodes: 2, clients: 4, rate: 300, seed: 1, timeout: 10s, "
                     "recovery: {{within: {}}}, workload: {{name: {}, {}}}}}",
                     recovery, server.workload, workload_options.at(server.workload)));
-    Finished run;
-    for (const char* seconds : {"1", "4", "16"}) {
-      run = ordeal({"run", "plan.yaml", "--time-limit", seconds});
-      if (run.exit_code != 2 || !(contains(run.out, "fewer than") || contains(run.out, "overloaded"))) break;
-    }
-    return run;
+    return ordeal({"run", "plan.yaml", "--time-limit", "1"});
   }
 };
 

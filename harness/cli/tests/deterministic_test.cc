@@ -254,7 +254,7 @@ steps:
 }
 
 TEST_F(DeterministicMode, DoesNotBlameARemovedLeaderThatExitsBeforeItsFollowerLearnsOfTheCommit) {
-  if (!find_binary("etcd", {})) GTEST_SKIP() << "etcd is not installed: apt-get install etcd-server";
+  if (!find_binary("etcd", {})) GTEST_SKIP() << "etcd is not on PATH; ./test.sh unpacks it";
   write_all(folder_ / "steps.yaml", R"(name: two
 description: x
 nodes: 2

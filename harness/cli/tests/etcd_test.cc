@@ -1,4 +1,4 @@
-// `ordeal` on real clusters of etcd, as Debian's package installs it. Skipped with a message if it is not installed.
+// `ordeal` on clusters of Debian's etcd, in virtual time. Skipped with a message if it is not installed.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/cli/testing/simulated.h"
 #include "harness/cluster/builds/find_binary.h"
 #include "harness/record/testing/ended_program.h"
 #include "harness/record/testing/temporary_directory.h"
@@ -19,12 +20,13 @@ using Words = std::vector<std::string>;
 class EtcdTest : public ::testing::Test {
  protected:
   void SetUp() override {
-    if (!find_binary("etcd", {})) GTEST_SKIP() << "etcd is not installed: apt-get install etcd-server";
+    if (!find_binary("etcd", {})) GTEST_SKIP() << "etcd is not on PATH; ./test.sh unpacks it";
   }
 
   // `ordeal run PLAN WORDS`, on three nodes and with short faults.
   EndedProgram run(const std::string& plan, const Words& more) {
-    Words words{ORDEAL_PROGRAM, "run", ORDEAL_CONFIGS "/" + plan, "--store", folder_.path() / "store"};
+    Words words = simulated({"run", ORDEAL_CONFIGS "/" + plan, "--rate=100", "--store", folder_.path() / "store"});
+    words.insert(words.begin(), ORDEAL_PROGRAM);
     words.insert(words.end(), {"--set", "nodes=3", "--set", "recovery.within=60s", "--seed", "3"});
     words.insert(words.end(), more.begin(), more.end());
     return run_to_its_end(words, folder_.path() / "output");

@@ -5,7 +5,7 @@
 namespace ordeal::harness {
 namespace {
 
-class RunEvidence : public OrdealRunsOnClusters {
+class RunEvidence : public OrdealRunsSimulated {
  protected:
   // `before` is a shell command that runs at each start of raftd.
   Finished run_scenario(const std::string& before, const std::string& steps) {

@@ -8,7 +8,7 @@
 namespace ordeal::harness {
 namespace {
 
-class LeaderOnly : public OrdealRunsOnClusters {
+class LeaderOnly : public OrdealRunsSimulated {
  protected:
   // `follower` says what a follower does: it redirects, hints or refuses. Each test begins with an empty store.
   void write_target(const std::string& follower, const std::string& answers = "{is: not-leader, status: 503}") {

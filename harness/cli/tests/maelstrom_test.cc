@@ -7,13 +7,13 @@
 namespace ordeal::harness {
 namespace {
 
-class MaelstromNodes : public OrdealRunsOnClusters {
+class MaelstromNodes : public OrdealRunsSimulated {
  protected:
   static constexpr const char* node = TESTDATA "/maelstrom_node.py";
 
   Finished short_run(const Words& arguments, const std::string& faults = "") {
     return ordeal(
-        with(with({"run"}, arguments), {"--seed=1", "--nodes=3", "--time-limit=2", "--rate=300", "--set=timeout=200ms",
+        with(with({"run"}, arguments), {"--seed=1", "--nodes=3", "--time-limit=2", "--rate=150", "--set=timeout=200ms",
                                         "--set=nemesis={interval: 500ms, duration: 200ms, faults: [" + faults + "]}"}));
   }
 
@@ -44,7 +44,7 @@ TEST_F(MaelstromNodes, MayRejectRequestsInsteadOfForwardingThemIfOneNodeServes) 
   EXPECT_EQ(followers.exit_code, 0) << followers.out << followers.err;
   const Finished all =
       short_run(with(variant("lin-kv", "environment: {BEHAVIOR: leaderless}"), {"--set=recovery.within=1s"}));
-  EXPECT_TRUE(all.exit_code == 1 || (all.exit_code == 2 && contains(all.out, "overloaded"))) << all.out << all.err;
+  EXPECT_EQ(all.exit_code, 1) << all.out << all.err;
 }
 
 TEST_F(MaelstromNodes, ThatLogToStandardOutputFailWithAHint) {

@@ -20,7 +20,7 @@ Words suggested_in(std::string output) {
   return {std::istream_iterator<std::string>(line), {}};
 }
 
-TEST_F(OrdealRunsOnClusters, LeadFromAFirstRunToASearchOfTheUsersServer) {
+TEST_F(OrdealRunsSimulated, LeadFromAFirstRunToASearchOfTheUsersServer) {
   EXPECT_EQ(suggested_in(ordeal({"doctor"}).out), (Words{"run", "quickstart"}));
   const Words init = suggested_in(ordeal({"scenario", "split-brain"}).out);
   const Words check = suggested_in(ordeal(init).out);
@@ -28,9 +28,9 @@ TEST_F(OrdealRunsOnClusters, LeadFromAFirstRunToASearchOfTheUsersServer) {
             (Words{"campaign", "general", "--target", "./my-server.yaml", "--stop-on-failure"}));
 }
 
-TEST_F(OrdealRunsOnClusters, LeadFromAFailedCampaignToShrinkingAndThenToABundle) {
+TEST_F(OrdealRunsSimulated, LeadFromAFailedCampaignToShrinkingAndThenToABundle) {
   write_all(folder_ / "stale.yaml",
-            "{name: stale, seeds: [1], plans: [{plan: ./short.yaml, set: [workload.read=local]}]}");
+            "{name: stale, seeds: [1], replays: 1, plans: [{plan: ./short.yaml, set: [workload.read=local]}]}");
   const Words shrink = suggested_in(ordeal({"campaign", "stale.yaml"}).out);
   ASSERT_THAT(shrink, testing::IsSupersetOf({"shrink", "--regression"}));
   const fs::path run = shrink.at(1);

@@ -69,7 +69,7 @@ TEST_F(OrdealRunsOnClusters, FindStaleReadsOfAnIsolatedLeader) {
   EXPECT_EQ(processes_below(folder_), std::set<std::string>());
 }
 
-TEST_F(OrdealRunsOnClusters, GoOnAfterAViolationWhenAskedTo) {
+TEST_F(OrdealRunsSimulated, GoOnAfterAViolationWhenAskedTo) {
   const Finished run = ordeal({"run", "short.yaml", "--seed", "2", "--set", "workload.read=local", "--keep-going"});
   EXPECT_EQ(run.exit_code, 1) << run.out << run.err;
   EXPECT_TRUE(contains(run.err, "healed")) << "the faults are played to their end\n" << run.err;

@@ -1,4 +1,4 @@
-// `ordeal scenario` as a user runs it, on real raftd clusters.
+// `ordeal scenario` as a user runs it, on raftd clusters in virtual time.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "harness/cli/testing/simulated.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/record/results/results.h"
 #include "harness/record/testing/ended_program.h"
@@ -37,6 +38,7 @@ class ScenarioCommand : public ::testing::Test {
  protected:
   // `ordeal WORDS --store STORE`
   EndedProgram ordeal(std::vector<std::string> words, bool with_store = true) {
+    words = simulated(words);
     words.insert(words.begin(), ORDEAL_PROGRAM);
     if (with_store) words.insert(words.end(), {"--store", (folder_.path() / "store").string()});
     return run_to_its_end(words, folder_.path() / "output");

@@ -7,7 +7,7 @@
 namespace ordeal::harness {
 namespace {
 
-class ClusterWithRoles : public OrdealRunsOnClusters {
+class ClusterWithRoles : public OrdealRunsSimulated {
  protected:
   Finished run_steps(const std::string& target, const std::string& steps, const std::string& group = "") {
     write_all(folder_ / "t.yaml", target);

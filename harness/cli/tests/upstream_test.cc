@@ -75,7 +75,6 @@ TEST_F(ReportUpstream, BisectUsesTheCampaignsBuildAndSkipsBrokenCommitsAndOtherF
   const Finished bisect =
       ordeal({"bisect", "run", "--good", "HEAD~3", "--bad", "HEAD", "--max-replays", "1", "--jobs", "2"});
   EXPECT_EQ(bisect.exit_code, 2);
-  if (contains(bisect.err, "overloaded")) return;  // then no commit can pass
   EXPECT_TRUE(contains(bisect.out, "skipped commits leave 3 candidates")) << bisect.out << bisect.err;
   EXPECT_TRUE(contains(bisect.err, "a different failure") && contains(bisect.err, "full log")) << bisect.err;
 }

@@ -230,20 +230,20 @@ TEST(Iptables, RejectedRulesNameTheProgramAndAHint) {
   });
 }
 
-// This tests no limit: it prints how long a partition takes.
-TEST_P(LinkInjector, PrintsHowLongAPartitionOfFiveNodesTakes) {
+TEST_P(LinkInjector, SplitsAndHealsFiveNodesRepeatedly) {
   in_world(5, [&](World& world) {
-    using Clock = std::chrono::steady_clock;
-    const auto ms = [](Clock::duration d) { return std::chrono::duration<double, std::milli>(d).count(); };
+    const std::string all_of_five =
+        "n1<n2 n1<n3 n1<n4 n1<n5 n2<n1 n2<n3 n2<n4 n2<n5 n3<n1 n3<n2 n3<n4 n3<n5 n4<n1 n4<n2 n4<n3 n4<n5 "
+        "n5<n1 n5<n2 n5<n3 n5<n4";
+    world.warm_up(all_of_five);
     Grudge halves;
     for (const char* left : {"n1", "n2"})
       for (const char* right : {"n3", "n4", "n5"}) halves[left].insert(right), halves[right].insert(left);
-    for (std::uint64_t id = 1; id <= 3; ++id) {
-      const auto began = Clock::now();
+    for (std::uint64_t id = 1; id <= 2; ++id) {
       world.cut(id, halves);
-      const auto cut = Clock::now();
+      EXPECT_EQ(world.heard(), "n1<n2 n2<n1 n3<n4 n3<n5 n4<n3 n4<n5 n5<n3 n5<n4");
       world.injector->heal(id);
-      std::printf("cut in %.1f ms, counted and healed in %.1f ms\n", ms(cut - began), ms(Clock::now() - cut));
+      EXPECT_EQ(world.heard(), all_of_five);
     }
   });
 }
