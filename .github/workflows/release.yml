@@ -1,4 +1,4 @@
-# Builds the archive and the Debian package from a tag such as v0.2.0, tries the archive, and drafts a release.
+# For a tag such as v0.2.0: runs the full test suite, builds the archive and the Debian package, and drafts a release.
 name: release
 on:
   push:
@@ -6,6 +6,9 @@ on:
 permissions:
   contents: read
 jobs:
+  test:
+    uses: ./.github/workflows/suite.yml
+    with: {command: .ci/run full}
   build:
     runs-on: ubuntu-24.04
     container: debian:12  # the archive needs the glibc of the system that builds it
@@ -19,7 +22,7 @@ jobs:
       - uses: actions/upload-artifact@v4
         with: {name: packages, path: build/dist}
   release:
-    needs: build
+    needs: [test, build]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
