@@ -257,8 +257,8 @@ connection.request("DELETE", "/members/" + number)
 sys.exit(connection.getresponse().status != 200)
 )");
   const std::string target =
-      "extends: raftd\nname: stays\nmembers: {remove: {http: null, method: null, command: [python3, " + remove +
-      R"(, "${ip}", "${member.ip}", "${member.id}"]}})" + "\n";
+      "extends: raftd\nname: stays\nmembers: {remove: {http: null, method: null, command: [/usr/bin/python3, -S, " +
+      remove + R"(, "${ip}", "${member.ip}", "${member.id}"]}})" + "\n";
   for (const char* transfer : {"", "transfer: null\n"}) {
     const std::string file = folder_.write("stays.yaml", target + transfer);
     const EndedProgram ended = ordeal({"scenario", "remove-the-leader", "--target", file, "--steps"});
@@ -500,7 +500,10 @@ TEST_F(ScenarioCommand, AFaultThatMetNothingProvesNothing) {
 TEST_F(ScenarioCommand, WhatDidNotComeAboutIsPlayedAgainBeforeItCounts) {
   const std::string name =
       scenario("never", "  - await: {leader: L}\n  - await: {that: L.term > 1000000, within: 100ms}\n");
-  EXPECT_EQ(ordeal({"scenario", name}).exit_code, 2);
+  // Only a run in real time is repeated, because a simulation would end in the same way.
+  const EndedProgram ended = run_to_its_end({ORDEAL_PROGRAM, "scenario", name, "--store", folder_.path() / "store"},
+                                            folder_.path() / "output");
+  EXPECT_EQ(ended.exit_code, 2) << ended.output;
   const std::filesystem::directory_iterator all(folder_.path() / "store/never");
   const auto is_a_run = [](const auto& entry) { return !entry.is_symlink(); };  // `latest` is a link to a run
   EXPECT_EQ(std::count_if(begin(all), end(all), is_a_run), 2);
