@@ -140,7 +140,12 @@ page_getcpu:
   ret
 
 page_getrandom:
-  mov $-38, %rax  # ENOSYS, after which programs use the system call
+  mov $-38, %rax  # ENOSYS for the query at a program's start, after which it uses the system call
+  cmp $-1, %r8
+  je 1f
+  mov $318, %eax  # getrandom, for the harness, whose glibc made that query before the simulation
+  syscall
+1:
   ret
 page_code_end:
   .popsection
