@@ -47,7 +47,7 @@ struct Receiver {
         queue(open_packet_queue(network_namespace, name, queue_of(name))) {}
 
   // If the nodes share the loopback address, NAT has already replaced the destination of a queued packet.
-  bool duplicate(PacketQueue::Packet packet) {
+  bool send_copy(PacketQueue::Packet packet) {
     const PacketView view = *view_of(packet);
     return view.destination == INADDR_LOOPBACK ? queue->deliver(with_destination(packet, view, address))
                                                : queue->send(packet);
@@ -144,10 +144,17 @@ struct PacketDelays::State {
 
   void let_go(const Held& one, Clock::time_point now) {
     Receiver& receiver = *one.receiver;
-    receiver.queue->accept(one.number, one.fate.broken || one.fate.ends_connection ? PacketQueue::Packet(one.bytes)
-                                                                                   : PacketQueue::Packet());
+    // In a user namespace, recent kernels drop a packet that a queue has changed. So a changed packet that must arrive
+    // is sent as a new one.
+    const bool must_arrive = one.fate.ends_connection || (one.fate.broken && one.fate.mended);
+    if (must_arrive && receiver.send_copy(one.bytes)) {
+      receiver.queue->drop(one.number);
+    } else {
+      receiver.queue->accept(one.number,
+                             must_arrive || one.fate.broken ? PacketQueue::Packet(one.bytes) : PacketQueue::Packet());
+    }
     std::uint64_t& latest = receiver.latest[one.source];
-    const bool overtaken = one.order < latest, copied = one.fate.twice && receiver.duplicate(one.bytes);
+    const bool overtaken = one.order < latest, copied = one.fate.twice && receiver.send_copy(one.bytes);
     latest = std::max(latest, one.order);
     for (const auto& [impairment, held_it] : one.by) {
       LinkCounts& counts = impairment->counts;
