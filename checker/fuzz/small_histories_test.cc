@@ -140,7 +140,7 @@ TEST(SmallHistory, AWrongEngineIsFoundAndItsHistoryCanBeRead) {
 }
 
 TEST(MiddlingHistories, AreJudgedByEveryEngineAsByTheSearch) {
-  const FuzzOptions options{.count = sample_size(50'000), .middling = true};
+  const FuzzOptions options{.count = sample_size(50'000U), .middling = true};
   const FuzzResult result = fuzz(options);
   if (result.mismatch) FAIL() << described(*result.mismatch, options);
   EXPECT_GT(result.valid, result.histories / 3);

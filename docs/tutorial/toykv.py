@@ -47,7 +47,7 @@ class Node:
         self.socket = socket.socket(type=socket.SOCK_DGRAM)
         self.socket.bind((ip, PEER_PORT))
         self.file = directory / "state.json"
-        self.term, self.vote, log = json.loads(self.file.read_text()) if self.file.exists() else (0, None, [[0]])
+        self.term, self.vote, log = json.loads(self.file.read_text() if self.file.exists() else "[0, null, [[0]]]")
         self.log = [Entry(*entry) for entry in log]  # index 0 is a placeholder
         self.role, self.commit = "follower", 0
         self.data: dict[str, str] = {}

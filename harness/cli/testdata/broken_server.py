@@ -154,7 +154,7 @@ def serve_grpc() -> None:
     """Each message has one short string in field 1, which holds a line of the protocol `lines`."""
     from concurrent.futures import ThreadPoolExecutor
 
-    import grpc  # type: ignore[import]
+    import grpc
 
     def call(message: bytes, _: Any) -> bytes:
         text = ":".join(command(*message[2:].decode().split())).encode()

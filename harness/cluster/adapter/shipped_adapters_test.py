@@ -199,7 +199,7 @@ class Maelstrom(unittest.TestCase):
 if __name__ == "__main__":
     if sys.argv[1:] in ([], ["MongoDb"]):
         try:
-            import bson  # type: ignore[import]
+            import bson
         except ImportError:
             print("skipped: python3-bson is not installed")
             sys.exit(77)

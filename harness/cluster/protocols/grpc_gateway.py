@@ -30,12 +30,12 @@ from pathlib import Path
 from typing import Any, Optional
 from urllib.parse import unquote
 
-import h2.config  # type: ignore[import]
-import h2.connection  # type: ignore[import]
-import h2.events  # type: ignore[import]
-import h2.exceptions  # type: ignore[import]
-from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory  # type: ignore[import]
-from google.protobuf.message import DecodeError  # type: ignore[import]
+import h2.config
+import h2.connection
+import h2.events
+import h2.exceptions
+from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory
+from google.protobuf.message import DecodeError
 
 Json = dict[str, Any]
 TOKEN = secrets.token_hex()
@@ -115,10 +115,10 @@ class Channel:
                 if getattr(event, "stream_id", None) != stream:
                     continue
                 if isinstance(event, (h2.events.ResponseReceived, h2.events.TrailersReceived)):
-                    headers.update(event.headers)
+                    headers.update(event.headers or [])
                 elif isinstance(event, h2.events.DataReceived):
-                    data += event.data
-                    self.http.acknowledge_received_data(event.flow_controlled_length, stream)
+                    data += event.data or b""
+                    self.http.acknowledge_received_data(event.flow_controlled_length or 0, stream)
                 elif isinstance(event, h2.events.StreamReset):
                     raise ConnectionResetError(f"the server reset the stream: {event.error_code!r}")
                 elif isinstance(event, h2.events.StreamEnded):

@@ -6,8 +6,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Iterator
 
-import grpc  # type: ignore[import]
-from google.protobuf import descriptor_pb2, wrappers_pb2  # type: ignore[import]
+import grpc
+from google.protobuf import descriptor_pb2, wrappers_pb2
 
 entries: dict[str, bytes] = {}
 next_call = threading.Event()
