@@ -84,8 +84,8 @@ endif()
 set(quick_to_compile $<$<CONFIG:Release>:-O1>)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13 AND
    CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-  # -O2 implies this option, and GCC rejects the precompiled headers without it.
-  list(APPEND quick_to_compile $<$<CONFIG:Release>:-munroll-only-small-loops>)
+  # -O2 implies these options, and GCC rejects the precompiled headers without them.
+  list(APPEND quick_to_compile $<$<CONFIG:Release>:-munroll-only-small-loops> $<$<CONFIG:Release>:-mvzeroupper>)
 endif()
 set(quick_to_run -O3)
 set(fuzz_mutations 4000)  # that a test tries of each reader's seeds

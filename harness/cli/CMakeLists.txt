@@ -8,6 +8,7 @@ ordeal_program(ordeal
     schema_command.cc serve_command.cc shrink_command.cc supported_scenarios.cc supervise_command.cc targets_command.cc test_command.cc
     unknown_word.cc
   LINK harness_campaign CLI11::CLI11)
+target_compile_options(ordeal PRIVATE ${quick_to_compile})
 
 # The version has its own library, so that a new commit recompiles one tiny source.
 set(version_source ${CMAKE_CURRENT_BINARY_DIR}/version_text.cc)
