@@ -18,6 +18,9 @@ for account in postgres sshd; do
   grep -q "^$account:" passwd || echo "$account:x:$id:$id::/nonexistent:/usr/sbin/nologin" >>passwd
   grep -q "^$account:" group || echo "$account:x:$id:" >>group
 done
+for daemon in usr/sbin/*-wlm; do  # Slurm's installation would create these links
+  [ ! -e "$daemon" ] || ln -sf "${daemon##*/}" "${daemon%-wlm}"
+done
 mount --bind passwd /etc/passwd
 mount --bind group /etc/group
 mount -t overlay overlay -o lowerdir=/usr:usr /usr
