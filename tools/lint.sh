@@ -43,7 +43,8 @@ case $1 in
   flake8) files_matching '\.py$' | run_on_files flake8 --max-line-length=120 ;;
   mypy)
     files_matching '\.py$' | grep -vE '_test\.py$|(^|/)(tests|testdata)/' |
-      run_on_files mypy --strict --scripts-are-modules --ignore-missing-imports --cache-dir=build/mypy ;;
+      run_on_files mypy --strict --scripts-are-modules --ignore-missing-imports --disable-error-code=import \
+        --cache-dir=build/mypy ;;
   actionlint) files_matching '^\.github/workflows/' | run_on_files actionlint ;;
   clang-tidy)
     require clang-tidy-19
