@@ -115,7 +115,7 @@ class Launcher : bp::posix::default_launcher {
     const char* const* arguments = build_argv_(program_, std::span(command_.arguments).subspan(1));
     const std::vector<std::string> variables = environment_with(command_.environment, command_.inherits_environment);
     bp::process_environment environment(variables);
-    environment.on_setup(*this, program_, arguments);
+    std::ignore = environment.on_setup(*this, program_, arguments);  // it only stores a pointer
     Pipe report;  // rather than a variable, because ThreadSanitizer and QEMU turn vfork() into fork()
     pid = vfork_into([&, parent = ::getpid()] {
       const int to_parent = above_standard_streams(report.write_end.get());
