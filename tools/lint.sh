@@ -8,7 +8,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 # Advance this only to a commit at which `./test.sh tidy` passes.
-tidy_baseline=73b0286f
+tidy_baseline=f35e5cec
 
 require() {
   command -v "$1" >/dev/null || { echo "skipped: $1 is not installed"; exit 77; }
