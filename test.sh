@@ -54,6 +54,8 @@ if [ $full = ON ]; then
   PATH=$PATH:/usr/sbin
   install_from_conda
   with_servers=(tools/with_servers.sh build/servers)
+  # A test skips if its server is missing, which here would hide a failure of the unpacking.
+  "${with_servers[@]}" bash -c 'hash "$@"' "a server was not unpacked" "${full_server_programs[@]}"
 fi
 
 configure "$preset" -D ORDEAL_FULL_TESTS=$full
