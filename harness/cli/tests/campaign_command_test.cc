@@ -29,6 +29,7 @@ fs::path only_folder_in(const fs::path& folder) {
   return {};
 }
 
+// Replays, shrinking and experiments work differently in real time. deterministic_test.cc tests their simulated forms.
 TEST_F(OrdealRunsOnClusters, PlayARecordedRunAgainOnTheSameLinks) {
   const Finished run =
       ordeal({"run", "short.yaml", "--seed", "2", "--run-dir", "recorded", "--compact", "--keep-going", "--set",
@@ -163,7 +164,7 @@ TEST_F(OrdealRunsOnClusters, PlayNoScenarioByGuessingWhatAnAdapterCanDo) {
   EXPECT_TRUE(contains(refused.err, "the adapter did not report its supported operations")) << refused.err;
 }
 
-TEST_F(OrdealRunsOnClusters, CallNoMutantASurvivorWhoseRunWasSkippedOrBroke) {
+TEST_F(OrdealRunsSimulated, CallNoMutantASurvivorWhoseRunWasSkippedOrBroke) {
   write_all(folder_ / "fixed.yaml", "extends: raftd\nname: fixed\nmembers: ~\n");
   const Finished matrix = ordeal({"scenario", "replace-a-server", "split-brain", "--matrix", "--mutants", "/bin/false",
                                   "--target", "./fixed.yaml"});
@@ -179,7 +180,7 @@ TEST_F(OrdealRunsOnClusters, ScoreAnyBuildAsAMutant) {
   EXPECT_TRUE(contains(score.out, R"("name":"false","tier":"-","status":"broken")")) << score.out;
 }
 
-TEST_F(OrdealRunsOnClusters, ExecuteTheVersionCommandOncePerBatch) {
+TEST_F(OrdealRunsSimulated, ExecuteTheVersionCommandOncePerBatch) {
   write_all(folder_ / "counted.yaml", "extends: raftd\nname: counted\nversion: {command: [sh, -c, 'echo 1 | tee -a " +
                                           (folder_ / "calls").string() + "'], pattern: '(1)', at-least: 1}\n");
   write_all(folder_ / "night.yaml", "{name: night, seeds: [1, 2], plans: [{scenario: answer-lost}]}");
@@ -187,7 +188,7 @@ TEST_F(OrdealRunsOnClusters, ExecuteTheVersionCommandOncePerBatch) {
   EXPECT_EQ(read_all(folder_ / "calls"), "1\n") << night.err;
 }
 
-TEST_F(OrdealRunsOnClusters, CalibrateOncePerBuildAndRecordTheValuesInEachRun) {
+TEST_F(OrdealRunsSimulated, CalibrateOncePerBuildAndRecordTheValuesInEachRun) {
   write_all(folder_ / "other.yaml", "extends: raftd\nextra-args: [--log-tail=10]\n");
   write_all(folder_ / "night.yaml", "{name: night, seeds: [1], plans: [{scenario: answer-lost}]}");
   const Finished first = ordeal({"campaign", "night.yaml", "--target", "./other.yaml"});
@@ -198,7 +199,7 @@ TEST_F(OrdealRunsOnClusters, CalibrateOncePerBuildAndRecordTheValuesInEachRun) {
   EXPECT_TRUE(contains(second.err, "failover: ") && !contains(second.err, "calibrating")) << second.err;
 }
 
-TEST_F(OrdealRunsOnClusters, FailABuildThatCrashesDuringItsCalibration) {
+TEST_F(OrdealRunsSimulated, FailABuildThatCrashesDuringItsCalibration) {
   write_all(folder_ / "crashes.yaml",
             "extends: raftd\nnodes: 3\nstorage: memory\ncommand: [sh, -c, 'ulimit -c 0; kill -SEGV $$']\n");
   const Finished run = ordeal({"run", "short.yaml", "--target", "./crashes.yaml", "--set", "workload={name: any}"});
@@ -216,7 +217,7 @@ TEST_F(OrdealRunsSimulated, LeaveOutScenariosThatTheTargetCannotPlay) {
 }
 
 // For example when a program is given as raftd that is not raftd.
-TEST_F(OrdealRunsOnClusters, AreNotBegunAgainAndAgainWhereNoneComesToAnything) {
+TEST_F(OrdealRunsSimulated, AreNotBegunAgainAndAgainWhereNoneComesToAnything) {
   write_all(folder_ / "none.yaml", "name: none\nbudget: 10m\nplans: [{plan: ./short.yaml}, {scenario: split-brain}]\n");
   const Finished none = ordeal({"campaign", "none.yaml", "--binary", "/bin/false"});
   EXPECT_EQ(none.exit_code, 255) << none.out;
@@ -311,7 +312,7 @@ TEST_F(OrdealRunsOnClusters, NameACrashOfOrdealInTheHeadlineOfTheCampaign) {
   EXPECT_EQ(ordeal({"campaign", "merge", "store", "--store", "all"}).exit_code, 255);
 }
 
-TEST_F(OrdealRunsOnClusters, ResumeAShardOnlyIfItWasInterruptedWithTheSameSeed) {
+TEST_F(OrdealRunsSimulated, ResumeAShardOnlyIfItWasInterruptedWithTheSameSeed) {
   write_all(folder_ / "night.yaml", "{name: night, plans: [{scenario: answer-lost, times: 1}]}");
   // The second shard has no runs, and a build that fails leaves the campaign unfinished.
   const auto campaigns_after = [&](const char* seed, const Words& more) {
@@ -327,9 +328,9 @@ TEST_F(OrdealRunsOnClusters, ResumeAShardOnlyIfItWasInterruptedWithTheSameSeed) 
   EXPECT_EQ(campaigns_after("2", {}), 3) << "the next night has the same seed";
 }
 
-TEST_F(OrdealRunsOnClusters, ShareAScratchDirectoryBetweenCampaignsThatStartTogether) {
+TEST_F(OrdealRunsSimulated, ShareAScratchDirectoryBetweenCampaignsThatStartTogether) {
   write_all(folder_ / "night.yaml", std::string("name: night\nseed: 1\n") + one_short_run);
-  Ordeal first(folder_, {"campaign", "night.yaml", "--scratch", "disk", "--store", "a"});
+  Ordeal first(folder_, simulated({"campaign", "night.yaml", "--scratch", "disk", "--store", "a"}));
   const Finished second = ordeal({"campaign", "night.yaml", "--scratch", "disk", "--store", "b"});
   const std::string errors = first.wait().err + second.err;
   for (const char* store : {"a", "b"}) {
