@@ -2,7 +2,7 @@
 """Runs one test on a mutant and on raftd, in deterministic mode: mutant_test.py ORDEAL MUTANT CHECK,... ARGUMENT...
 
 raftd must pass, and the mutant must fail each CHECK. A failure of another check is not enough, since it would hide
-that CHECK has become weaker.
+that CHECK has become weaker. A legal variant, whose name starts with "equiv-", must pass each CHECK instead.
 """
 import json
 import subprocess
@@ -28,9 +28,10 @@ def run(ordeal: Path, binary: str, arguments: list[str], expected_code: int) -> 
 def main(ordeal: Path, mutant: str, checks: list[str], arguments: list[str]) -> None:
     require_sandbox(ordeal)
     run(ordeal, "raftd", arguments, 0)
-    verdicts = run(ordeal, f"raftd-mutant-{mutant}", arguments, 1)
-    if missed := [check for check in checks if verdicts.get(check) not in ("invalid", "unavailable")]:
-        sys.exit(f"{', '.join(missed)} missed the mutant {mutant}: {verdicts}")
+    code, expected = (0, ["valid"]) if mutant.startswith("equiv-") else (1, ["invalid", "unavailable"])
+    verdicts = run(ordeal, f"raftd-mutant-{mutant}", arguments, code)
+    if missed := [check for check in checks if verdicts.get(check) not in expected]:
+        sys.exit(f"{', '.join(missed)} misjudged the mutant {mutant}: {verdicts}")
 
 
 if __name__ == "__main__":

@@ -31,8 +31,8 @@ struct Node {
 // A follower's answer that waits to be compared with its leader's log.
 struct FollowersLog {
   NodeStatus answer;
-  int answers_of_leader = 0;  // since then
-  bool is_confirmed = false;  // by the next status of the follower
+  std::optional<std::int64_t> leader_index{};  // the last index in the leader's first status since then
+  bool is_confirmed = false;                   // by the next status of the follower
 };
 
 std::optional<NodeStatus> answer_of(const Event& event) {
@@ -245,9 +245,10 @@ struct StatusCheck::State {
   bool compare_logs(FollowersLog& log, const NodeStatus& leader, std::chrono::nanoseconds leads_since) {
     const NodeStatus& follower = log.answer;
     if (follower.term != leader.term) return follower.term < leader.term;
-    if (++log.answers_of_leader < 2) return false;
+    if (!log.leader_index) log.leader_index = leader.last_index();
     if (follower.log_end <= leader.last_index()) return true;
-    if (!log.is_confirmed) return false;
+    const bool is_later = leader.last_index() > log.leader_index && leader.commit > follower.commit;
+    if (!log.is_confirmed || !is_later) return false;
     complain(
         {.kind = Kind::stale_entries,
          .anomaly = "stale entries",

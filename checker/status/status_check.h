@@ -29,8 +29,14 @@
 //
 // A leader's log reaches at least to the largest index in its status, because `log_end` may stay behind an installed
 // snapshot. An entry is known to be of the leader's term if it is beyond where the log reached when the leader first
-// reported that it leads. The follower's log is compared with the leader's second status after its own, which was
-// certainly requested later.
+// reported that it leads.
+//
+// A status may lag by any time, so the order of two responses does not order their contents. The log rule therefore
+// needs a status of the leader that is provably later than the follower's. It has changed since the follower responded,
+// which rules out a cache. It also has a higher commit index, which the follower's last entries would have carried:
+//
+//   follower: commit 7, log 9     leader: commit 7, log 7     the leader's status may be old
+//                                 leader: commit 8, log 8     the leader never sent entry 9
 //
 // A node may report a new term before the term is on its disk, and be killed in between. So a term must survive a
 // restart only if the node led in it (its own vote was durable then), or if the node reported it twice, with newly

@@ -93,33 +93,40 @@ TEST(StatusCheck, AFollowerWithAnEntryOfThePresentTermHasNoneThatItsLeaderLacks)
     const char *node, *role;
     std::int64_t term, commit, end;
   };
-  const Log elected{"n1", L, 2, 5, 6}, leads{"n1", L, 2, 7, 7}, longer{"n2", F, 2, 7, 9};
+  const Log elected{"n1", L, 2, 5, 6}, leads{"n1", L, 2, 7, 7}, advanced{"n1", L, 2, 8, 8}, longer{"n2", F, 2, 7, 9};
   const struct {
     const char* about;
     std::vector<Log> logs;
     bool is_wrong;
     int repeats = 2;  // of each status of the follower
   } cases[] = {
-      {"it keeps two", {elected, longer, leads, leads}, true},
+      {"it keeps two", {elected, longer, leads, advanced}, true},
+      {"the leader's status is cached", {elected, longer, advanced, advanced, advanced}, false},
+      {"the leader's status is delayed", {elected, longer, elected, leads, {"n1", L, 2, 7, 8}}, false},
       {"the leader's first answer may be older than the follower's",
-       {elected, longer, leads, {"n1", L, 2, 7, 9}},
+       {elected, longer, leads, {"n1", L, 2, 8, 9}},
        false},
-      {"what it has committed may be of an earlier term", {elected, {"n2", F, 2, 6, 9}, leads, leads}, false},
-      {"the leader was deposed meanwhile", {elected, longer, leads, {"n1", F, 2, 7, 7}}, false},
-      {"it leads again in a later term", {elected, longer, leads, {"n1", L, 4, 7, 7}, {"n1", L, 4, 7, 7}}, false},
-      {"the follower knows a later term", {elected, {"n2", F, 3, 7, 9}, leads, leads}, false},
-      {"the end of the log only repeats the commit index", {elected, {"n2", F, 2, 9, 9}, leads, leads}, false},
-      {"it still keeps them in its next status", {elected, longer, leads, longer, leads}, true, 1},
-      {"its next status is late, and confirms them", {elected, longer, leads, leads, longer, leads}, true, 1},
-      {"its next status is late, and lacks them", {elected, longer, leads, leads, {"n2", F, 2, 7, 7}, leads}, false, 1},
-      {"its term was read before a newer leader's entries", {elected, longer, leads, {"n2", F, 3, 7, 9}, leads}, false},
-      {"the end of its log was read before a truncation", {elected, longer, leads, {"n2", F, 2, 7, 7}, leads}, false},
+      {"what it has committed may be of an earlier term", {elected, {"n2", F, 2, 6, 9}, leads, advanced}, false},
+      {"the leader was deposed meanwhile", {elected, longer, leads, {"n1", F, 2, 8, 8}}, false},
+      {"it leads again in a later term", {elected, longer, leads, {"n1", L, 4, 7, 7}, {"n1", L, 4, 8, 8}}, false},
+      {"the follower knows a later term", {elected, {"n2", F, 3, 7, 9}, leads, advanced}, false},
+      {"the end of the log only repeats the commit index", {elected, {"n2", F, 2, 9, 9}, leads, advanced}, false},
+      {"it still keeps them in its next status", {elected, longer, leads, longer, advanced}, true, 1},
+      {"its next status is late, and confirms them", {elected, longer, leads, advanced, longer, advanced}, true, 1},
+      {"its next status is late, and lacks them",
+       {elected, longer, leads, advanced, {"n2", F, 2, 7, 7}, advanced},
+       false,
+       1},
+      {"its term was read before a newer leader's entries",
+       {elected, longer, leads, {"n2", F, 3, 7, 9}, advanced},
+       false},
+      {"the end of its log was read before a truncation",
+       {elected, longer, leads, {"n2", F, 2, 7, 7}, advanced},
+       false},
       {"the leader's log index stayed behind a snapshot when it was elected",
-       {{"n1", L, 2, 7, 3}, longer, {"n1", L, 2, 7, 8}, {"n1", L, 2, 7, 8}},
+       {{"n1", L, 2, 7, 3}, longer, leads, advanced},
        false},
-      {"the leader's log index is behind its commit index",
-       {elected, longer, {"n1", L, 2, 9, 7}, {"n1", L, 2, 9, 7}},
-       false},
+      {"the leader's log index is behind its commit index", {elected, longer, leads, {"n1", L, 2, 9, 7}}, false},
   };
   for (const auto& [about, logs, is_wrong, repeats] : cases) {
     StatusCheck check;
