@@ -114,7 +114,6 @@ ordeal_library(checker
     causal_reverse/causal_reverse_check.cc
     monotonic/monotonic_check.cc
     unique/unique_check.cc
-    groups/group_availability.cc
     groups/group_status.cc
     groups/topology.cc
     log/log_check.cc
@@ -135,6 +134,7 @@ ordeal_library(checker
     availability/key_outages.cc
     availability/lasting_majority.cc
     availability/steady_leader_check.cc
+    availability/write_waits.cc
     coverage/coverage.cc
     coverage/occurrences.cc
     coverage/situations.cc

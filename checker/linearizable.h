@@ -54,6 +54,7 @@ struct LinearizableOptions {
   // Jepsen's models treat an ok read of nil as a read whose value is unknown. This flag does the same, unless the
   // initial value is nil, since then nil is a value like others. HistoryFile (checker/formats) tells when to set it.
   bool nil_reads_say_nothing = false;
+  bool always_ignores_nil_reads = false;                          // whatever the initial value is
   std::chrono::nanoseconds time_limit = std::chrono::minutes(5);  // compared with `elapsed`
   std::size_t memory_limit = std::size_t{4} << 30;                // bytes that the check may hold at any time
   // Time since the check began. The checker reads no clock itself. Empty: there is no time limit.
@@ -72,6 +73,8 @@ struct LinearizableOptions {
   std::function<void(std::size_t decided, std::size_t total)> progress = {};
   // Called at the end with each key that is not linearizable; may be empty.
   std::function<void(const std::string& key)> refused = {};
+
+  bool ignores_nil_reads() const { return always_ignores_nil_reads || (nil_reads_say_nothing && !initial.is_nil()); }
 };
 
 struct LinearizableResult {

@@ -28,6 +28,9 @@
 // length and the reason. Time in which writes succeeded is judged whatever was struck. If more than half of the load
 // could not be judged, the verdict is not-exercised.
 //
+// The same rules apply to all writes together, and to the writes of each group that the history describes. A group
+// needs the quorums of Topology::quorums_of() in place of the majority.
+//
 // While no fault is active, the bound also applies to each key (key_outages.h).
 
 #pragma once

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "checker/groups/group_availability.h"
+#include "checker/availability/availability_check.h"
 #include "checker/groups/group_status.h"
 
 namespace ordeal::checker {
@@ -12,7 +12,7 @@ constexpr int operations = 1'000'000, keys = 10'000;
 
 // One write in ten times out. A fault begins or ends every 10,000 operations.
 double nanoseconds_per_operation(int groups, bool by_range) {
-  GroupAvailability availability(std::chrono::seconds(15));
+  AvailabilityCheck availability({.nodes = {}, .within = std::chrono::seconds(15)});
   GroupStatusCheck status;
   const auto observe = [&](const Event& event) { availability.observe(event), status.observe(event); };
   const auto key = [](int number) { return fmt::format("{:05}", number); };

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "checker/formats/foreign/record_words.h"
 #include "checker/formats/jepsen/edn_forms.h"
 #include "checker/formats/text/characters.h"
 #include "checker/formats/unnamed_processes.h"
@@ -15,8 +16,8 @@ namespace ordeal::checker {
 namespace {
 
 constexpr std::array<std::string_view, 4> type_names = {"invoke", "ok", "fail", "info"};
-constexpr std::array<std::string_view, 11> field_names = {"index", "time", "process", "client", "type", "f",
-                                                          "op",    "key",  "value",   "node",   "error"};
+constexpr std::array<std::string_view, 12> field_names = {
+    "index", "time", "process", "client", "type", "f", "op", "key", "value", "node", "error", "seek-to-beginning?"};
 
 template <std::size_t size>
 std::size_t place_of(std::string_view name, const std::array<std::string_view, size>& names) {
@@ -32,12 +33,13 @@ std::string as_text(const Value& value) {
   return value.is_nil() ? "" : name_of(value);
 }
 
+// A number counts nanoseconds, also in quotes.
 std::chrono::nanoseconds time_of(const Value& value) {
-  const std::int64_t* whole = value.get_if<std::int64_t>();
-  const double* fraction = value.get_if<double>();  // a double, so it is below 2^53
-  return std::chrono::nanoseconds(std::max<std::int64_t>(0, whole != nullptr      ? *whole
-                                                            : fraction != nullptr ? static_cast<std::int64_t>(*fraction)
-                                                                                  : 0));
+  if (const auto whole = whole_number(value)) return std::chrono::nanoseconds(std::max<std::int64_t>(*whole, 0));
+  const std::string* text = value.get_if<std::string>();
+  const bool is_date = text != nullptr && text->find(':') != std::string::npos;
+  const long double time = moment_in(value).value_or(0) * (is_date ? 1e9L : 1);
+  return std::chrono::nanoseconds(time > 0 && time < 9e18L ? static_cast<std::int64_t>(time) : 0);
 }
 
 std::string without_colon(std::string text) {
@@ -156,6 +158,9 @@ void EventBuilder::set(EventField field, Value value, const Cursor& cursor, std:
     case EventField::error:
       event_.error = as_text(value);
       return;
+    case EventField::seek:
+      seeks_ = value == Value(true);
+      return;
     case EventField::none:
       assert(false);
   }
@@ -171,6 +176,7 @@ Event EventBuilder::finish(const Cursor& cursor, std::size_t event_at, std::uint
     event_.value = without_colons(event_.value);
   }
   if (event_.f == "cas") event_.value = as_pair(event_.value);
+  if (seeks_) event_.value = Map{{"seek-to-beginning", event_.value}};
   if (is_refusal(event_)) {
     event_.type = EventType::fail;
     if (event_.error.empty() && event_.f == "cas") event_.error = "mismatch";

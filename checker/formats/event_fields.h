@@ -3,7 +3,7 @@
 // Names and words may be in upper case ("TYPE":"INVOKE"), numbers may be texts, and texts may be keywords with their
 // colon (":invoke"), as some programs turn EDN into JSON. `client` is another name for process, and `op` for f. A cas
 // or an acquire that was answered with false did not succeed, also where it is called ok. {old, new} is [old, new]. A
-// time that is no time (-1, nil, a text) becomes 0, and fractions of a nanosecond are dropped. An index that is nil or
+// time that is no time (-1, nil, a word) becomes 0, and fractions of a nanosecond are dropped. An index that is nil or
 // negative counts as missing; so does an index of 0 after other events.
 
 #pragma once
@@ -23,7 +23,7 @@ namespace ordeal::checker {
 std::optional<EventType> event_type_named(std::string_view name);  // "invoke", "ok", "fail", "info"
 std::string_view name_of(EventType type);
 
-enum class EventField : std::uint8_t { index, time, process, client, type, f, op, key, value, node, error, none };
+enum class EventField : std::uint8_t { index, time, process, client, type, f, op, key, value, node, error, seek, none };
 EventField event_field_named(std::string_view name);
 
 // The name under which models know a function: READ and Read are read.
@@ -47,7 +47,7 @@ class EventBuilder {
   Event event_;
   Process client_ = 0;
   std::string op_;
-  bool has_colons_ = false, needs_process_ = true;
+  bool has_colons_ = false, seeks_ = false, needs_process_ = true;
   std::array<bool, static_cast<std::size_t>(EventField::none)> has_ = {};
 };
 

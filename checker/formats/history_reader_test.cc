@@ -5,6 +5,8 @@
 
 #include <limits>
 
+#include "checker/formats/held_history.h"
+#include "checker/formats/jepsen/edn.h"
 #include "checker/formats/json/json_lines.h"
 #include "checker/testing/histories.h"
 
@@ -335,6 +337,33 @@ TEST(HistoryReader, FindsTheSecondOfManyFields) {
       }
     }
   }
+}
+
+TEST(HistoryReader, ReadsATimeInQuotes) {
+  const auto time_in = [](const std::string& text) {
+    return read_history(R"({"process":0,"type":"invoke","f":"read","time":")" + text + "\"}\n", "h").events.at(0).time;
+  };
+  EXPECT_EQ(time_in("105").count(), 105);
+  EXPECT_EQ(time_in("2026-01-01T00:00:03Z") - time_in("2026-01-01T00:00:01Z"), std::chrono::seconds(2));
+}
+
+TEST(HistoryReader, ReadsALineBreakInAQuotedCell) {
+  TextBytes bytes("client,op,key,value,start,end\n1,put,k,\"a\nb\",1,2\n1,get,k,\"a\nb\",3,4\n");
+  const History events = read_in_full(*open_history(bytes, "h.csv")).events;
+  ASSERT_EQ(events.size(), 4U);
+  EXPECT_EQ(events.back().value, Value("a\nb"));
+}
+
+TEST(HistoryReader, StreamsEdnAcrossPiecesAndLocatesAnError) {
+  std::string text = "[";
+  for (int i = 0; i < 20'000; ++i) text += "{:process " + std::to_string(i) + ", :type :invoke,\n :f :read} ; {\n";
+  TextBytes bytes(text);
+  const HistoryFile file = read_in_full(*stream_edn(bytes, "h", {}));
+  ASSERT_EQ(file.events.size(), 20'000U);
+  for (const Event& event : file.events) ASSERT_EQ(event.process, static_cast<Process>(event.index));
+  EXPECT_THAT(file.warnings, testing::ElementsAre(testing::HasSubstr("never closed")));
+  EXPECT_THAT([&] { read_history(text + " 7]", "h"); },
+              testing::ThrowsMessage<FormatError>(testing::StartsWith("h:40001:2:")));
 }
 
 }  // namespace

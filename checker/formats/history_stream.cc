@@ -13,6 +13,7 @@
 #include "checker/formats/foreign/etcd_report.h"
 #include "checker/formats/foreign/foreign_history.h"
 #include "checker/formats/held_history.h"
+#include "checker/formats/jepsen/edn.h"
 #include "checker/formats/json/json_lines.h"
 #include "checker/formats/json/json_lines_stream.h"
 #include "checker/formats/text/text_format.h"
@@ -74,7 +75,10 @@ class FormatTrials {
     if (head_.starts_with(family)) return std::make_unique<BinaryStream>(bytes_, file_name_, memory_);
     std::unique_ptr<HistoryStream> history;
     try {
-      history = text_format(head_, file_name_) == TextFormat::json_lines ? open_lines() : open_whole();
+      const TextFormat format = text_format(head_, file_name_);
+      if (format == TextFormat::edn && is_long()) history = stream_edn(bytes_, file_name_, memory_);
+      if (history) return history;
+      history = format == TextFormat::json_lines ? open_lines() : open_whole();
     } catch (const FormatError& error) {
       if (is_etcd_report(text(), file_name_, memory_)) throw;
       if (std::optional<HistoryFile> file = read_dbcop(text(), file_name_, memory_)) return held(std::move(*file));
@@ -111,6 +115,13 @@ class FormatTrials {
   }
 
  private:
+  // Holding the events saves the time of parsing them in each pass, but takes several times the size of the file.
+  bool is_long() {
+    PieceReader pieces(bytes_);
+    while (pieces.offset() < 32 * mebibyte && pieces.more()) pieces.consume(pieces.available().size());
+    return pieces.offset() >= 32 * mebibyte;
+  }
+
   void note_events(const History& events) {
     const auto of_client = [](const Event& one) { return one.process != nemesis_process; };
     const auto is_call = [&](const Event& one) { return of_client(one) && one.type == EventType::invoke; };

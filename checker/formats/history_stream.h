@@ -7,8 +7,8 @@
 //   check_linearizable(*history, options);
 //   for (const std::string& warning : history->warnings()) ...
 //
-// JSON Lines and our binary format need a few hundred kilobytes, however long the history is. All other formats are
-// held in memory.
+// JSON Lines and our binary format need a few hundred kilobytes, however long the history is, and so does long EDN.
+// All other formats are held in memory.
 
 #pragma once
 

@@ -165,7 +165,7 @@ std::string check_options(const SmallHistory& history) {
   constexpr const char* failed_cas[] = {"by-error", "observes", "ignored"};
   return fmt::format("--model {} --initial '{}' --failed-cas {}{}", to_string(history.model),
                      to_string(initial_of(history)), failed_cas[static_cast<int>(history.failed_cas)],
-                     history.nil_reads_say_nothing ? " --nil-reads ignored" : "");
+                     history.nil_reads_say_nothing && history.initial != 0 ? " --nil-reads ignored" : "");
 }
 
 }  // namespace ordeal::checker

@@ -1,7 +1,6 @@
 #include <gmock/gmock.h>
 
 #include "checker/availability/availability_check.h"
-#include "checker/groups/group_availability.h"
 #include "checker/groups/group_status.h"
 #include "checker/testing/cluster_events.h"
 
@@ -35,7 +34,7 @@ TEST(GroupAvailability, DemandsServiceForAKeyOnlyWhileEverythingThatItsGroupNeed
                                                                      {down({"n8"}), "z", ""},
                                                                      {down({}), "z", "no write succeeded"}};
   for (const auto& [fault, key, outage] : cases) {
-    GroupAvailability check(std::chrono::seconds(10));
+    AvailabilityCheck check({.nodes = {}});
     for (const Group& group : example_groups()) check.observe(group_event(group));
     check.begin({});
     check.observe(injected(1, "kill", 1, fault));
@@ -60,9 +59,11 @@ TEST(TcpBackoff, ExcusesOnlyAnOutageThatFollowsALongPartitionAndEndsInTime) {
                          {80, 135, true, Verdict::unavailable},
                          {80, 115, false, Verdict::unavailable}};
   for (const Outage& outage : outages) {
-    const auto verdict_of = [&](auto&& check) {
-      check.observe(
-          group_event({.name = "all", .members = {"n1", "n2"}, .quorum = 2, .is_role = true, .serves_clients = true}));
+    const auto verdict_of = [&](bool has_role) {
+      AvailabilityCheck check({.nodes = {"n1", "n2"}});
+      if (has_role)
+        check.observe(group_event(
+            {.name = "all", .members = {"n1", "n2"}, .quorum = 2, .is_role = true, .serves_clients = true}));
       check.begin({});
       for (int second = 0; second < outage.until + (outage.recovers ? 5 : 0); ++second) {
         if (second == outage.cut_at)
@@ -74,18 +75,18 @@ TEST(TcpBackoff, ExcusesOnlyAnOutageThatFollowsALongPartitionAndEndsInTime) {
       }
       return check.finding().verdict;
     };
-    EXPECT_EQ(verdict_of(GroupAvailability(std::chrono::seconds(10))), outage.verdict)
-        << outage.cut_at << " " << outage.until;
-    EXPECT_EQ(verdict_of(AvailabilityCheck({.nodes = {"n1", "n2"}})), outage.verdict)
-        << outage.cut_at << " " << outage.until;
+    EXPECT_EQ(verdict_of(/*has_role=*/true), outage.verdict) << outage.cut_at << " " << outage.until;
+    EXPECT_EQ(verdict_of(/*has_role=*/false), outage.verdict) << outage.cut_at << " " << outage.until;
   }
 }
 
 TEST(AdapterBacklog, ExcusesOnlyTheOutageDuringWhichTheAdapterWasBusy) {
   for (const int busy_at : {5, 30, 50}) {
-    const auto verdict_of = [&](auto&& check) {
-      check.observe(
-          group_event({.name = "all", .members = {"n1"}, .quorum = 1, .is_role = true, .serves_clients = true}));
+    const auto verdict_of = [&](bool has_role) {
+      AvailabilityCheck check({.nodes = {"n1"}});
+      if (has_role)
+        check.observe(
+            group_event({.name = "all", .members = {"n1"}, .quorum = 1, .is_role = true, .serves_clients = true}));
       check.begin({});
       for (int second = 0; second < 60; ++second) {
         const bool fails = second == busy_at || (second >= 20 && second < 40);
@@ -97,13 +98,13 @@ TEST(AdapterBacklog, ExcusesOnlyTheOutageDuringWhichTheAdapterWasBusy) {
       return check.finding().verdict;
     };
     const Verdict expected = busy_at == 30 ? Verdict::not_exercised : Verdict::unavailable;
-    EXPECT_EQ(verdict_of(GroupAvailability(std::chrono::seconds(10))), expected) << busy_at;
-    EXPECT_EQ(verdict_of(AvailabilityCheck({.nodes = {"n1"}})), expected) << busy_at;
+    EXPECT_EQ(verdict_of(/*has_role=*/true), expected) << busy_at;
+    EXPECT_EQ(verdict_of(/*has_role=*/false), expected) << busy_at;
   }
 }
 
 TEST(GroupAvailability, WarnsOfTheOutagesThatAFailedUndoExcuses) {
-  GroupAvailability check(std::chrono::seconds(10));
+  AvailabilityCheck check({.nodes = {}});
   for (const Group& group : example_groups()) check.observe(group_event(group));
   check.begin({});
   check.observe(returns(1, 0, "write", "n1", EventType::ok));

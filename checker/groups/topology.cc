@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <boost/crc.hpp>
+#include <utility>
 
 namespace ordeal::checker {
 namespace {
@@ -65,10 +66,9 @@ Group group_in(const Value& fields) {
   return group;
 }
 
-bool Topology::observe(const Event& event) {
-  if (event.process != nemesis_process || event.f != group_observation) return false;
-  update(group_in(event.value));
-  return true;
+bool Quorum::is_met_by(const std::vector<std::string>& healthy) const {
+  const auto is_healthy = [&](const std::string& node) { return std::ranges::count(healthy, node) > 0; };
+  return std::cmp_greater_equal(std::ranges::count_if(nodes, is_healthy), size);
 }
 
 void Topology::update(const Group& group) {
@@ -134,6 +134,11 @@ std::vector<Quorum> Topology::quorums_of(const Group* group) const {
         std::ranges::all_of(needed->members, [this](const std::string& node) { return entry_nodes_.contains(node); });
   }
   if (!has_entry) quorums.push_back({{entry_nodes_.begin(), entry_nodes_.end()}, 1});
+  // A role that needs any one node, and runs beside each member of the largest quorum, adds no condition.
+  std::ranges::stable_sort(quorums, std::greater(), &Quorum::size);
+  const Quorum all_of_largest{quorums.front().nodes, quorums.front().nodes.size()};
+  const auto is_implied = [&](const Quorum& other) { return other.size == 1 && all_of_largest.is_met_by(other.nodes); };
+  quorums.erase(std::remove_if(quorums.begin() + 1, quorums.end(), is_implied), quorums.end());
   return quorums;
 }
 

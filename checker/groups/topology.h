@@ -53,6 +53,7 @@ struct Quorum {
   std::vector<std::string> nodes;
   std::size_t size;
 
+  bool is_met_by(const std::vector<std::string>& healthy) const;
   bool operator==(const Quorum&) const = default;
 };
 
@@ -62,10 +63,10 @@ class Topology {
   Topology(const Topology&) = delete;
   Topology& operator=(const Topology&) = delete;
 
-  bool observe(const Event& event);  // whether it was a `group` event
   void update(const Group& group);
 
   const std::map<std::string, Group>& groups() const { return groups_; }
+  bool has_data_groups() const { return has_data_groups_; }  // besides roles
   const Group* find(const std::string& name) const;
   const Group* holder_of(const std::string& key) const;  // nullptr: unknown
 

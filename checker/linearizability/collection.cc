@@ -18,7 +18,7 @@ OngoingCollection::OngoingCollection(const Vocabulary& vocabulary, const Lineari
       before_event_(which.before_event),
       group_mask_(model_.keys_are_independent ? ~no_key : no_key),
       texts_(model_.fast_path_needs_texts),
-      nil_reads_say_nothing_(options.nil_reads_say_nothing && !options.initial.is_nil()),
+      nil_reads_say_nothing_(options.ignores_nil_reads()),
       calls_(vocabulary) {}
 
 // A read that ended as info tells nothing, nor does a failed operation, unless it is a cas that observes the value.

@@ -39,6 +39,12 @@ bool has_happened(const OperationPlace& operation) {
   return operation.call != OperationPlace::nowhere;
 }
 
+bool has_only_sends(const Event& transaction) {
+  return is_log_transaction(transaction.value) &&
+         std::ranges::all_of(*transaction.value.get_if<List>(),
+                             [](const Value& part) { return part.get_if<List>()->front() == Value("send"); });
+}
+
 struct LogViolation {
   std::string key, sentence;
   OperationPlace culprit;
@@ -68,14 +74,19 @@ class LogCheck final : public ObjectCheck {
 
   void observe(const Event& event) override {
     const std::string& f = event.f;
-    if (event.process == nemesis_process || transaction_ || f == "debug-topic-partitions") return;
-    if (f == "send" || f == "poll") {
+    if (event.process == nemesis_process || f == "debug-topic-partitions") return;
+    const bool only_sends = f == "txn" && (event.type == EventType::invoke ? has_only_sends(event)
+                                                                           : !clients_[event.process].sending.empty());
+    if (only_sends && !atomic_sends_) atomic_sends_ = event.index;
+    if (f == "send" || f == "poll" || only_sends) {
       event.type == EventType::invoke ? invoke(event) : complete(event);
     } else if (f == "assign" || f == "subscribe") {
       reassign(event);
     } else if (f == "txn") {
+      transaction_ = transaction_.value_or(event.index);
+    } else if (f != "crash" && !transaction_) {
       transaction_ = event.index;
-    } else if (f != "crash") {
+      if (!conclude().first.by_kind.empty()) return;
       throw MalformedHistory(
           event.index,
           fmt::format(
@@ -94,7 +105,7 @@ class LogCheck final : public ObjectCheck {
 
   Finding finding(const History& history) const override {
     const auto [found, unpolled] = conclude();
-    if (transaction_ || (atomic_sends_ && found.by_kind.empty())) {
+    if ((transaction_ || atomic_sends_) && found.by_kind.empty()) {
       return {"log", Verdict::unknown,
               fmt::format("the history has Kafka transactions (event {}), which ordeal does not check; record it "
                           "without transactions",
@@ -143,6 +154,7 @@ class LogCheck final : public ObjectCheck {
   struct Record {
     OperationPlace send, poll;  // its first poll
     EventType outcome = EventType::info;
+    bool is_delivered = false;  // by a poll that did not fail
     Sighting placed;
   };
   using Entry = std::pair<const Value, Record>;
@@ -156,13 +168,19 @@ class LogCheck final : public ObjectCheck {
         jumps;                       // by both offsets, and whether two polls have them
     std::vector<Sighting> advances;  // the polls that got further than all before them
     OperationPlace last_full_poll;
+    Sighting end;  // the lowest `from` of an empty poll that no later poll has contradicted
+    std::vector<std::pair<const Record*, const Record*>> successive_sends;  // of one producer, if one had no offset
   };
   struct Client {
     std::uint64_t call = 0, last_empty_poll = 0;
     std::optional<std::int64_t> from;
     std::vector<Record*> sending;
     std::unordered_set<std::string> assigned;
-    std::unordered_map<std::string, Sighting> polled, sent;  // by key
+    Value assigning;
+    // By key:
+    std::unordered_map<std::string, Sighting> polled;
+    std::unordered_map<std::string, std::int64_t> discarded;  // the last offset in a poll that failed
+    std::unordered_map<std::string, const Record*> sent;
   };
 
   void invoke(const Event& event) {
@@ -193,12 +211,12 @@ class LogCheck final : public ObjectCheck {
       record->outcome = event.type;
     }
     client.sending.clear();
-    if (event.f == "send") last_send_ = event.index;
+    if (event.f != "poll") last_send_ = event.index;
     bool is_empty_poll = event.f == "poll" && is_ok;
     for (const LogAccess& access : log_accesses(event)) {
       is_empty_poll &= access.records.empty();
-      if (!access.is_send) poll(access, client, operation);
-      if (access.is_send && is_ok && access.records.front().offset) acknowledge(access, client, operation);
+      if (!access.is_send) poll(access, client, operation, event.type == EventType::fail);
+      if (access.is_send && is_ok) acknowledge(access, client, operation);
     }
     // Only the first one after a send matters.
     if (is_empty_poll && !event.key && std::exchange(client.last_empty_poll, client.call) <= last_send_) {
@@ -206,13 +224,21 @@ class LogCheck final : public ObjectCheck {
     }
     if (event.f == "poll" && is_ok && event.key && (client.from || is_empty_poll))
       logs_[*event.key].last_full_poll = operation;
-    if (event.f == "poll" && !is_ok) client.polled.clear();
+    if (!is_empty_poll || !client.from) return;
+    Sighting& end = logs_[event.key.value_or("")].end;
+    if (!is_final(end.by) || *client.from < end.offset) end = {*client.from, operation};
   }
 
+  bool is_final(const OperationPlace& poll) const { return has_happened(poll) && poll.call >= last_send_; }
+
   void reassign(const Event& event) {
+    Client& client = clients_[event.process];
+    if (event.type == EventType::invoke) client.assigning = event.value;
+    if (event.type == EventType::invoke || event.type == EventType::fail) return;
     rebalances_ |= event.f == "subscribe";
-    const List* keys = event.value.get_if<List>();
-    if (event.type != EventType::invoke) return;
+    const Value* rewound = client.assigning.find("seek-to-beginning");
+    if (rewound != nullptr) client.polled.clear();
+    const List* keys = (rewound != nullptr ? *rewound : client.assigning).get_if<List>();
     // Maelstrom 0.2.3 ends by polling the keys 0, 1, ... although its logs are "0", "1", ..., so these polls return
     // nothing.
     if (keys != nullptr && !keys->empty()) {
@@ -220,8 +246,6 @@ class LogCheck final : public ObjectCheck {
       has_string_keys_ |= are_strings;
       polls_other_keys_ = has_string_keys_ && !are_strings;
     }
-
-    Client& client = clients_[event.process];
     client.assigned = {};
     client.last_empty_poll = 0;
     if (keys != nullptr && !polls_other_keys_)
@@ -232,26 +256,43 @@ class LogCheck final : public ObjectCheck {
   }
 
   void acknowledge(const LogAccess& access, Client& client, OperationPlace operation) {
-    const Sighting now{*access.records.front().offset, operation};
-    const Sighting before = std::exchange(client.sent[access.key], now);
-    place(logs_[access.key], access.key, *access.records.front().value, now);
-    if (now.offset >= before.offset) return;
-    report(LogAnomaly::send_order, {access.key,
-                                    fmt::format("a producer got offset {} after offset {}", now.offset, before.offset),
-                                    operation,
-                                    {before.by}});
+    Log& log = logs_[access.key];
+    const auto& [offset, value] = access.records.front();
+    const Record& record = offset ? place(log, access.key, *value, {*offset, operation}) : entry_of(log, *value).second;
+    if (!has_happened(record.send)) return;
+    const Record* previous = std::exchange(client.sent[access.key], &record);
+    if (previous == nullptr) return;
+    if (previous->placed.offset < 0 || record.placed.offset < 0) log.successive_sends.emplace_back(previous, &record);
+    if (auto violation = compare_sends(access.key, *previous, record)) report(LogAnomaly::send_order, *violation);
   }
 
-  void poll(const LogAccess& access, Client& client, OperationPlace operation) {
+  static std::optional<LogViolation> compare_sends(const std::string& key, const Record& earlier, const Record& later) {
+    if (later.placed.offset < 0 || later.placed.offset >= earlier.placed.offset) return std::nullopt;
+    LogViolation violation{
+        key,
+        fmt::format("a producer got offset {} after offset {}", later.placed.offset, earlier.placed.offset),
+        later.send,
+        {earlier.send}};
+    if (earlier.placed.by != earlier.send) violation.others.push_back(earlier.placed.by);
+    return violation;
+  }
+
+  // A failed poll shows where records are, but delivers none. Its consumer may continue before or after them.
+  void poll(const LogAccess& access, Client& client, OperationPlace operation, bool has_failed) {
     Log& log = logs_[access.key];
     Sighting requested{std::max<std::int64_t>(client.from.value_or(0), 0) - 1, operation};
     Sighting& position = client.from ? requested : client.polled[access.key];
     for (const auto& [offset, value] : access.records) {
-      const Sighting now{*offset, operation}, before = std::exchange(position, now);
-      if (Record& record = place(log, access.key, *value, now); !has_happened(record.poll)) {
-        record.poll = operation;
-        ++polled_;
-      }
+      const Sighting now{*offset, operation};
+      Record& record = place(log, access.key, *value, now);
+      if (!has_happened(record.poll)) record.poll = operation;
+      if (has_failed) client.discarded[access.key] = now.offset;
+      if (has_failed || transaction_) continue;
+      if (!std::exchange(record.is_delivered, true)) ++polled_;
+      Sighting before = std::exchange(position, now);
+      if (const auto discarded = client.discarded.extract(access.key))
+        before.offset = std::max(before.offset, std::min(discarded.mapped(), now.offset - 1));
+      if (now.offset >= log.end.offset) log.end = {};
       if (log.advances.empty() || now.offset > log.advances.back().offset) {
         if (!log.advances.empty() && log.advances.back().by == operation) log.advances.pop_back();
         log.advances.push_back(now);
@@ -302,23 +343,43 @@ class LogCheck final : public ObjectCheck {
     for (const auto& [key, log] : logs_) {
       for (const Entry& entry : log.records) unpolled += check_record(key, log, entry, found) ? 0U : 1U;
       check_jumps(key, log, found);
+      for (const auto& [earlier, later] : log.successive_sends) {
+        if (auto violation = compare_sends(key, *earlier, *later)) found.add(LogAnomaly::send_order, *violation);
+      }
     }
     return {found, unpolled};
   }
 
+  void check_origin(const std::string& key, const Entry& entry, LogViolations& found) const {
+    const auto& [value, record] = entry;
+    if (!has_happened(record.poll) || (transaction_ && record.poll.completion > *transaction_)) return;
+    if (!has_happened(record.send)) {
+      found.add(LogAnomaly::unexpected, {key, in_words(value) + " was polled, but never sent", record.poll});
+    } else if (record.outcome == EventType::fail) {
+      found.add(LogAnomaly::aborted,
+                {key, in_words(value) + " was polled, although its send failed", record.poll, {record.send}});
+    } else if (record.poll.completion < record.send.call) {
+      found.add(LogAnomaly::unexpected,
+                {key, in_words(value) + " was polled before it was sent", record.poll, {record.send}});
+    }
+  }
+
   // False: it cannot be decided.
   bool check_record(const std::string& key, const Log& log, const Entry& entry, LogViolations& found) const {
+    check_origin(key, entry, found);
     const auto& [value, record] = entry;
-    if (has_happened(record.poll)) {
-      if (!has_happened(record.send))
-        found.add(LogAnomaly::unexpected, {key, in_words(value) + " was polled, but never sent", record.poll});
-      if (record.outcome == EventType::fail)
-        found.add(LogAnomaly::aborted,
-                  {key, in_words(value) + " was polled, although its send failed", record.poll, {record.send}});
-      return true;
-    }
-    if (record.outcome != EventType::ok) return true;
     const std::int64_t offset = record.placed.offset;
+    if (transaction_) return true;
+    if (record.is_delivered && unseen_ == UnseenRecords::checked && is_final(log.end.by) && offset >= log.end.offset &&
+        record.poll.completion < log.end.by.call) {
+      found.add(LogAnomaly::lost,
+                {key,
+                 fmt::format("{} was polled at offset {}, but the final poll from offset {} was empty", in_words(value),
+                             offset, log.end.offset),
+                 log.end.by,
+                 {record.poll}});
+    }
+    if (record.is_delivered || record.outcome != EventType::ok) return true;
     if (const auto passed = std::ranges::lower_bound(log.advances, offset, {}, &Sighting::offset);
         offset >= 0 && passed != log.advances.end()) {
       found.add(
@@ -333,7 +394,7 @@ class LogCheck final : public ObjectCheck {
     if (unseen_ == UnseenRecords::ignored) return true;
     if (polls_other_keys_) return false;
     const OperationPlace last = log.last_full_poll;
-    if (!has_happened(last) || last.call < last_send_) return false;
+    if (!is_final(last)) return false;
     found.add(LogAnomaly::unseen,
               {key, in_words(value) + " was acknowledged, but the final polls did not return it", last, {record.send}});
     return true;
@@ -370,6 +431,8 @@ class LogCheck final : public ObjectCheck {
   std::uint64_t last_send_ = 0;
 
   bool rebalances_ = false, has_string_keys_ = false, polls_other_keys_ = false;
+  // The first one that polls, or an unknown operation. From there on, records may be sent and polled that the check
+  // does not see.
   std::optional<std::uint64_t> transaction_;
   std::optional<std::uint64_t> atomic_sends_;  // several in one operation; all but their atomicity can be checked
   LogViolations certain_;                      // whatever follows

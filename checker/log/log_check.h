@@ -10,7 +10,7 @@
 // between, perhaps much later. So the check remembers each distinct jump, and examines it at the end.
 //
 // A poll starts at its `from`, or else where its process stopped. That position is unknown after an `assign` without
-// the key, after a poll that did not succeed, and in a history with `subscribe`, where consumers are rebalanced.
+// the key or with a seek, and in a history with `subscribe`, where consumers are rebalanced.
 
 #pragma once
 
@@ -26,7 +26,7 @@ enum class UnseenRecords : std::uint8_t {
   ignored   // the caller waits for them itself
 };
 
-// Its observe() throws MalformedHistory. A history with transactions is unknown.
+// Its observe() throws MalformedHistory. A history with transactions is never valid.
 std::unique_ptr<ObjectCheck> log_check(UnseenRecords unseen);
 
 }  // namespace ordeal::checker

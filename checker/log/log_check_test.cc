@@ -31,6 +31,10 @@ LogLines jepsen_poll(const OffsetsAndValues& records, Process process = 1) {
   return {{process, call, "poll", List(1, List(1, "poll"))},
           {process, ok, "poll", List(1, List{"poll", Map{{"x", log_records(records)}}})}};
 }
+LogLines with_failure(LogLines operation) {
+  operation.back().type = fail;
+  return operation;
+}
 LogLines jepsen_other(const char* f, const List& value) {
   return {{1, call, f, value}, {1, ok, f, value}};
 }
@@ -69,8 +73,22 @@ TEST(LogCheck, NamesEachAnomalyWithAtMostThreeOperationsAndAcceptsItsLegalTwin) 
        Verdict::valid,
        "1 of 2"},
       {{a, first, jepsen_poll({}), b}, Verdict::unknown, "no poll reached 1"},
-      {{a, first, jepsen_other("txn", two_sends)}, Verdict::unknown, "Kafka transactions"},
+      {{c, last, jepsen_other("txn", two_sends)}, Verdict::unknown, "Kafka transactions"},
       {{jepsen_other("send", two_sends), c, all}, Verdict::unknown, "Kafka transactions"},
+      {{a, first, with_failure(jepsen_poll({})), first}, Verdict::invalid, "nonmonotonic poll"},
+      {{a, with_failure(first), first}, Verdict::valid, "1 of 1"},
+      {{a, b, c, first, with_failure(jepsen_poll({{1, 11}})), last, all}, Verdict::valid, "3 of 3"},
+      {{a, c, with_failure(first), last}, Verdict::invalid, "lost record"},
+      {{a, b, c, first, with_failure(jepsen_other("assign", {"y"})), last, all}, Verdict::invalid, "poll skip"},
+      {{jepsen_send(-1, 11), a, c, all}, Verdict::invalid, "nonmonotonic send"},
+      {{a, jepsen_send(-1, 11), c, all}, Verdict::valid, "3 of 3"},
+      {{first, a}, Verdict::invalid, "before it was sent"},
+      {{a, jepsen_send(0, 11), jepsen_other("txn", List(1, List(1, "poll")))},
+       Verdict::invalid,
+       "inconsistent offsets"},
+      {{a, c, last, jepsen_other("txn", List(1, List(1, "poll")))}, Verdict::unknown, "Kafka transactions"},
+      {{a, c, last, with_failure(jepsen_other("txn", List(1, two_sends.back())))}, Verdict::invalid, "lost record"},
+      {{a, b, c, first, last, jepsen_other("stats", {})}, Verdict::invalid, "poll skip"},
       {{a}, Verdict::not_exercised, "0 of 1"}};
   for (const auto& [operations, verdict, says] : cases) {
     const Finding finding = check_log_lines(operations);
@@ -122,6 +140,65 @@ TEST(LogCheck, AgreesWithTheReferenceOnRandomHistories) {
     legal += is_legal ? 1 : 0;
   }
   EXPECT_THAT(legal, testing::AllOf(testing::Gt(400), testing::Lt(1600)));
+}
+
+// One operation of a history without concurrency. A send has one record, and a poll starts at `from`.
+struct SerialLogOperation {
+  bool is_send = false;
+  std::int64_t from = 0;
+  OffsetsAndValues records{};
+  EventType outcome = ok;
+};
+
+// The reference executes the operations on a list.
+bool matches_a_list(const std::vector<SerialLogOperation>& operations) {
+  OffsetsAndValues list;
+  for (const auto& [is_send, from, records, outcome] : operations) {
+    if (outcome != ok) continue;
+    if (is_send) list.emplace_back(std::ssize(list), records.front().second);
+    if (records !=
+        OffsetsAndValues(is_send ? list.end() - 1 : list.begin() + std::min(from, std::ssize(list)), list.end()))
+      return false;
+  }
+  return true;
+}
+
+TEST(LogCheck, AgreesWithTheReferenceOnAPlantedViolationWhateverSurroundsIt) {
+  std::mt19937_64 random(2);
+  const auto below = [&](std::size_t limit) { return static_cast<std::int64_t>(draw(random, limit)); };
+  for (int round = 0; round < 2000; ++round) {
+    std::vector<SerialLogOperation> operations;
+    OffsetsAndValues log;
+    for (std::int64_t value = 0, end = 3 + below(6); value < end; ++value) {
+      operations.push_back({true, 0, {log.emplace_back(value, 100 + value)}});
+      const std::int64_t from = below(log.size());
+      if (below(2) == 0)
+        operations.push_back({false, from, {log.begin() + from, log.end()}, below(3) == 0 ? fail : ok});
+    }
+    const auto record = log.begin() + below(log.size() - 1);
+    const std::int64_t planted = below(9);
+    if (planted == 0) log.clear();
+    if (planted == 1) log.erase(record);
+    if (planted == 2) std::swap(record->second, log.back().second);
+    if (planted == 3) std::swap(*record, log.back());
+    if (planted == 4) log.push_back({99, record->second});
+    if (planted == 5) operations.front().outcome = fail;
+    if (planted == 6) operations.insert(operations.begin(), {false, 0, log});
+    operations.push_back({false, 0, log});
+    LogLines lines;
+    for (const auto& [is_send, from, records, outcome] : operations) {
+      const auto process = static_cast<Process>(below(3));
+      const char* f = is_send ? "send" : "poll";
+      lines.push_back({process, call, f, is_send ? Value(records.front().second) : Value(Map{{"from", from}})});
+      lines.push_back({process, outcome, f, is_send ? log_records(records).front() : Value(log_records(records))});
+    }
+    if (planted > 0 && below(2) == 0)
+      lines.push_back({7, call, "txn", List()});  // it might find records that seem lost
+    const History history = history_of("x", lines);
+    ASSERT_EQ(judged(*log_check(UnseenRecords::checked), history).verdict != Verdict::invalid,
+              matches_a_list(operations))
+        << json_lines_of(history);
+  }
 }
 
 }  // namespace

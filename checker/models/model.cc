@@ -148,8 +148,7 @@ CompactOperation compact_operation(const Operation& operation, Vocabulary& vocab
 bool says_something(const CompactOperation& operation, const Model& model, const LinearizableOptions& options) {
   if (operation.outcome == EventType::info) return !verb::reads(operation.f);
   if (operation.outcome == EventType::ok) {
-    return !options.nil_reads_say_nothing || options.initial.is_nil() || !verb::reads(operation.f) ||
-           !operation.result.is_nil();
+    return !options.ignores_nil_reads() || !verb::reads(operation.f) || !operation.result.is_nil();
   }
   if (operation.f != verb::cas || !model.has_cas) return false;
   if (options.failed_cas == FailedCas::by_error) return operation.mismatch;
@@ -161,7 +160,7 @@ std::optional<Effect> effect_of(const CompactOperation& operation, const Model& 
   if (!says_something(operation, model, options)) return std::nullopt;
   Effect effect = model.effect(operation, vocabulary);
   if (effect.reads_only && operation.outcome == EventType::info) return std::nullopt;
-  effect.nil_says_nothing = options.nil_reads_say_nothing && !options.initial.is_nil();
+  effect.nil_says_nothing = options.ignores_nil_reads();
   return effect;
 }
 

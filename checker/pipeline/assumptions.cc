@@ -124,6 +124,7 @@ Assumptions assumptions_for(const FileRequest& request, const Background& backgr
   configure_model(assumed, request, background, history.notes().has_real_time);
   assumed.options.nil_reads_say_nothing =
       request.ignores_nil_reads.value_or(history.nil_reads_say_nothing() && !starts_empty);
+  assumed.options.always_ignores_nil_reads = request.ignores_nil_reads == true;
   assumed.known_initial = assumed.starts_empty ? assumed.judge.empty : request.initial;
   if (const auto model = assumed.judge.first_model()) choose_initial(assumed, model_of(*model), history);
   return assumed;

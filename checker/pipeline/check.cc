@@ -32,14 +32,6 @@ Finding finding_with_witness(const EventCheck& check, HistoryStream& history) {
   return check.finding(events);
 }
 
-// Empty: no limit is reached.
-std::string_view reached_limit(const ObjectCheck& check, const LinearizableOptions& limits) {
-  if (std::max(check.bytes(), limits.memory_in_use ? limits.memory_in_use() : 0) > limits.memory_limit)
-    return "the memory limit (--memory-limit) was reached";
-  if (limits.elapsed && limits.elapsed() > limits.time_limit) return "the time limit (--time-limit) was reached";
-  return limits.cancelled && limits.cancelled() ? "the check was interrupted" : "";
-}
-
 // Feeds the events of clients to `check`, and counts operations and keys in `result`. Returns why it stopped before the
 // end; empty: it did not. Throws MalformedHistory unless invocations and completions pair up.
 std::string feed_validated(ObjectCheck& check, HistoryStream& history, const LinearizableOptions& limits,
@@ -72,7 +64,7 @@ std::string feed_validated(ObjectCheck& check, HistoryStream& history, const Lin
       validate(*event, event->key ? vocabulary.key(*event->key) : no_key, vocabulary.verb(event->f));
       check.observe(*event);
     }
-    const std::string_view limit = events % limit_interval == 0 ? reached_limit(check, limits) : "";
+    const std::string_view limit = events % limit_interval == 0 ? reached_limit(limits, check.bytes()) : "";
     if (!limit.empty()) return fmt::format("{} after {} operations, at event {}", limit, result.operations, index);
   }
 }
@@ -93,7 +85,7 @@ CheckResult check_objects(ObjectCheck& check, HistoryStream& history, const Line
 
 // A valid verdict must say if reads of nil were left out of it.
 void report_ignored_reads(Finding& finding, const LinearizableOptions& options, HistoryStream& history) {
-  if (finding.verdict != Verdict::valid || !options.nil_reads_say_nothing || options.initial.is_nil()) return;
+  if (finding.verdict != Verdict::valid || !options.ignores_nil_reads()) return;
   std::size_t ignored = 0;
   history.rewind();
   for (auto batch = history.next(); !batch.empty(); batch = history.next()) {
@@ -115,6 +107,13 @@ void report_ignored_reads(Finding& finding, const LinearizableOptions& options, 
 }
 
 }  // namespace
+
+std::string_view reached_limit(const LinearizableOptions& limits, std::size_t bytes) {
+  if (std::max(bytes, limits.memory_in_use ? limits.memory_in_use() : 0) > limits.memory_limit)
+    return "the memory limit (--memory-limit) was reached";
+  if (limits.elapsed && limits.elapsed() > limits.time_limit) return "the time limit (--time-limit) was reached";
+  return limits.cancelled && limits.cancelled() ? "the check was interrupted" : "";
+}
 
 CheckSpec run_check(const std::string& name, const std::vector<std::string>& sessions, const std::string& isolation) {
   const Judge& judge = *judge_of_check(name);

@@ -53,6 +53,9 @@ struct CheckResult : LinearizableResult {
   std::exception_ptr failure{};            // what the check threw; its finding is then `unknown`
 };
 
+// Why a check that holds at least `bytes` must stop; empty: it may continue.
+std::string_view reached_limit(const LinearizableOptions& limits, std::size_t bytes = 0);
+
 // Runs `work`, and turns an exception into a failure. Names the finding, unless `name` is empty.
 CheckResult guarded_result(const std::string& name, const std::function<CheckResult()>& work);
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <boost/unordered/unordered_flat_map.hpp>
-#include <limits>
+#include <deque>
 #include <utility>
 
 #include "checker/raft/raft_facts.h"
@@ -48,7 +48,8 @@ class ServerReader {
 
   void observe(const RaftEvent& event) {
     using enum RaftEvent::Kind;
-    if (!event.id.empty()) server().id = event.id;
+    if (declares_id(event)) server().id = event.id;
+    has_id_ |= declares_id(event);
     here_.line = event.line;
     here_.term = std::max({here_.term, event.term, event.leader_term});
     synced_ = event.synced && !server().is_damaged;
@@ -80,43 +81,51 @@ class ServerReader {
   void restart() {
     ++starts_;
     has_restarted_ = true;
-    process_ = {};
-    if (!incomplete_from_) incomplete_from_ = log_.terms.last().term;
+    lose_events(stored_.term);
   }
 
   void gap() {
-    process_ = {};
-    if (!incomplete_from_) incomplete_from_ = log_.terms.last().term;
+    std::deque<StoredEntry> unsynced = std::move(process_.unsynced);
+    lose_events(stored_.term);
+    process_.unsynced = std::move(unsynced);
     log_ = {};
   }
 
   void finish() {
-    gap();
-    complete_from(std::numeric_limits<std::uint64_t>::max());
+    for (const StoredEntry& entry : process_.unsynced) compare_entry(entry);  // no crash has undone them
+    lose_events(std::max(stored_.term, process_.term));
   }
 
+  bool is_of_other_server(const RaftEvent& event) { return has_id_ && declares_id(event) && event.id != server().id; }
   const TermLog& log() const { return log_.terms; }
   std::uint64_t committed() const { return log_.committed ? log_.committed->id.index : 0; }
 
  private:
   using Origin = RaftFacts::Origin;
   using Entry = RaftFacts::Entry;
+  struct StoredEntry {
+    Entry entry;
+    std::uint64_t parent_term = 0;
+    std::optional<std::uint64_t> hash;
+  };
 
   RaftFacts::Server& server() { return facts_.servers[here_.server]; }
   std::string name_beside(const Origin& other) {
     return other.server == here_.server ? "later the same server" : server().node;
   }
+  bool declares_id(const RaftEvent& event) { return !event.id.empty() && event.id != server().node; }
   void checks(RaftRule rule) { facts_.verdict.checked.insert(rule); }
 
+  // A server votes only in its current term or a later one, but it may still store entries of earlier terms.
+  void lose_events(std::uint64_t current_term) {
+    process_ = {};
+    server().missing_entries.begin_at(log_.terms.last().term);
+    server().missing_votes.begin_at(std::max(current_term, log_.terms.last().term));
+  }
+
   void complete_from(std::uint64_t term) {
-    if (!incomplete_from_) return;
-    std::pair range(*incomplete_from_, term);
-    incomplete_from_.reset();
-    if (range.first >= range.second) return;
-    auto& ranges = server().incomplete;
-    for (; !ranges.empty() && ranges.back().second >= range.first; ranges.pop_back())
-      range = {std::min(range.first, ranges.back().first), std::max(range.second, ranges.back().second)};
-    ranges.push_back(range);
+    server().missing_entries.end_before(term);
+    server().missing_votes.end_before(term);
   }
 
   void recover(const RaftEvent& event) {
@@ -160,8 +169,10 @@ class ServerReader {
     if (is_vote && !event.voter.empty())
       return facts_.terms[event.term].received_votes.push_back({event.voter, {*event.candidate, here_}});
     complete_from(event.term + 1);
-    if (synced_ && std::pair(event.term, is_vote) > std::pair(stored_.term, stored_.has_vote))
-      stored_ = {event.term, is_vote, here_};
+    process_.term = event.term;
+    const bool has_vote = is_vote && !may_mean_no_vote(*event.candidate);
+    if (synced_ && std::pair(event.term, has_vote) > std::pair(stored_.term, stored_.has_vote))
+      stored_ = {event.term, has_vote, here_};
     if (!is_vote) return;
     facts_.has_votes = true;
     server().votes[event.term].push_back({*event.candidate, here_, starts_, synced_});
@@ -196,19 +207,22 @@ class ServerReader {
     const std::uint64_t last = event.index + event.count - 1;
     const TermLog::Range present = log_.terms.range_at(event.index);
     const std::uint64_t first = present.term == event.term ? present.last + 1 : event.index;
+    StoredEntry stored{{{event.index, event.term}, here_}, event.term, event.hash};
     if (first <= last) {
       // An entry whose term is unknown may merely be stored again.
       const EntryId end = log_.terms.last();
       if (first <= end.index && event.term <= end.term && log_.terms.term_at(first) == 0) log_ = {};
       remove_from(first, /*by_restart=*/false);
       check_append_only(event.term);
-      if (event.synced) check_parent({first, event.term});
+      stored.parent_term = log_.terms.term_at(first - 1);
       log_.terms.append({first, last, event.term});
     }
     hold({last, event.term});
     if (synced_) log_.synced = std::max(log_.synced, last);
-    if (event.synced && event.hash) compare_hash({event.index, event.term}, *event.hash);
-    if (event.synced) store_voters(event);
+    // After a crash, a leader may create another entry with the index and term of one that it never synced or sent.
+    if (!event.synced) return process_.unsynced.push_back(stored);
+    compare_entry(stored);
+    store_voters(event);
   }
 
   // Logs that end with the same entry are identical, so they have the same latest configuration.
@@ -266,21 +280,23 @@ class ServerReader {
   }
 
   // If all logs agree on where each term begins and on the term before it, log matching follows by induction.
-  void check_parent(EntryId entry) {
-    const EntryId parent{entry.index - 1, log_.terms.term_at(entry.index - 1)};
+  void compare_entry(const StoredEntry& stored) {
+    const auto& [entry, where] = stored.entry;
+    if (stored.hash) compare_hash(stored.entry, *stored.hash);
+    const EntryId parent{entry.index - 1, stored.parent_term};
     if (parent.term == entry.term) return;
     checks(RaftRule::log_matching);
     RaftFacts::Term& term = facts_.terms[entry.term];
-    if (!term.first_stored || entry.index < term.first_stored->id.index) term.first_stored = Entry{entry, here_};
+    if (!term.first_stored || entry.index < term.first_stored->id.index) term.first_stored = stored.entry;
     if (parent.term == 0 && parent.index > 0) return;
     if (parent.term > entry.term) {
-      return facts_.report(RaftRule::log_matching, {entry.index, here_.term}, {here_},
+      return facts_.report(RaftRule::log_matching, {entry.index, where.term}, {where},
                            "{} stored entry {} of term {} after an entry of term {}", server().node, entry.index,
                            entry.term, parent.term);
     }
-    if (!term.parent) term.parent = Entry{parent, here_};
+    if (!term.parent) term.parent = Entry{parent, where};
     if (const auto& [other, origin] = *term.parent; other != parent) {
-      facts_.report(RaftRule::log_matching, {entry.index, std::max(here_.term, origin.term)}, {origin, here_},
+      facts_.report(RaftRule::log_matching, {entry.index, std::max(where.term, origin.term)}, {origin, where},
                     "the entries of term {} follow entry {} of term {} at {}, but entry {} of term {} at {}",
                     entry.term, other.index, other.term, facts_.node(origin), parent.index, parent.term, server().node);
     }
@@ -299,10 +315,11 @@ class ServerReader {
     if (index <= committed()) log_.committed.reset();
   }
 
-  // Implementations differ in whether they keep the entries after a snapshot, so those may vanish at a restart.
+  // Implementations differ in whether they keep the entries after a snapshot, so those may vanish at a restart,
+  // unless the server knows that they are committed.
   void install(const RaftEvent& event) {
     hold({event.index, event.term});
-    log_.synced = std::min(log_.synced, event.index);
+    log_.synced = std::min(log_.synced, std::max(event.index, committed()));
     const std::uint64_t term = log_.terms.term_at(event.index);
     const EntryId last = log_.terms.last();
     if (term == event.term || (term == 0 && last.index > event.index && last.term >= event.term)) return;
@@ -311,27 +328,33 @@ class ServerReader {
   }
 
   void learn_commit(const RaftEvent& event) {
-    const Entry entry{{event.index, event.term}, here_};
-    if (event.hash) compare_hash({event.index, 0}, *event.hash);
-    if (event.term == 0) return;
+    if (event.hash) compare_hash({{event.index, 0}, here_}, *event.hash);
+    const std::uint64_t logged_term = log_.terms.term_at(event.index);
+    const Entry entry{{event.index, event.term > 0 ? event.term : logged_term}, here_};
+    if (entry.id.term == 0) return;
     if (event.leader_term > 0) {
       facts_.terms[event.leader_term].commits.push_back(decide(entry.id));
       facts_.has_commits = true;
       process_.decided = std::max(process_.decided, event.index);
+      if (synced_ && event.leader_term > stored_.term) stored_ = {event.leader_term, false, here_};
     }
-    if (event.index > committed() && log_.terms.term_at(event.index) == event.term) log_.committed = entry;
-    RaftFacts::Term& term = facts_.terms[event.term];
+    if (event.index > committed() && logged_term == entry.id.term) log_.committed = entry;
+    for (auto& waiting = process_.unsynced; !waiting.empty() && waiting.front().entry.id.index <= committed();
+         waiting.pop_front())
+      compare_entry(waiting.front());
+    RaftFacts::Term& term = facts_.terms[entry.id.term];
     if (!term.first_committed || event.index < term.first_committed->id.index) term.first_committed = entry;
     if (!term.last_committed || event.index > term.last_committed->id.index) term.last_committed = entry;
   }
 
   // Term 0 stands for the state after the entry.
-  void compare_hash(EntryId entry, std::uint64_t hash) {
+  void compare_hash(const Entry& reported, std::uint64_t hash) {
+    const auto& [entry, where] = reported;
     const RaftRule rule = entry.term == 0 ? RaftRule::state_machine_safety : RaftRule::log_matching;
     checks(rule);
-    const auto& [first, origin] = reports_.hashes.try_emplace({entry.index, entry.term}, hash, here_).first->second;
+    const auto& [first, origin] = reports_.hashes.try_emplace({entry.index, entry.term}, hash, where).first->second;
     if (first == hash) return;
-    facts_.report(rule, {entry.index, std::max(here_.term, origin.term)}, {origin, here_},
+    facts_.report(rule, {entry.index, std::max(where.term, origin.term)}, {origin, where},
                   "{} and {} {} entry {} with different hashes", facts_.node(origin), name_beside(origin),
                   entry.term == 0 ? "applied" : "stored", entry.index);
   }
@@ -351,6 +374,8 @@ class ServerReader {
     std::size_t configuration = 0;
   };
   struct VolatileState {
+    std::uint64_t term = 0;
+    std::deque<StoredEntry> unsynced{};  // and not yet committed
     LoggedVoters logged{};
     std::uint64_t decided = 0, changed = 0;  // as the leader: its commit index, and the least index of its last change
     std::size_t configuration = 0, previous_configuration = 0;
@@ -362,8 +387,7 @@ class ServerReader {
   Origin here_;         // of the current event
   bool synced_ = true;  // likewise
   std::uint64_t starts_ = 1;
-  bool has_restarted_ = false;
-  std::optional<std::uint64_t> incomplete_from_ = 0;  // events may be missing from this term on
+  bool has_restarted_ = false, has_id_ = false;
   StoredTerm stored_;
   Log log_;
   VolatileState process_;
@@ -396,6 +420,10 @@ void RaftCheck::begin_server(const std::string& node, const std::string& id, boo
 
 void RaftCheck::observe(const RaftEvent& event) {
   ++state_->facts.verdict.events;
+  if (state_->reader.value().is_of_other_server(event)) {
+    const RaftFacts::Server& former = state_->facts.servers.back();
+    begin_server(std::string(former.node), event.id, former.is_damaged);
+  }
   state_->reader.value().observe(event);
 }
 

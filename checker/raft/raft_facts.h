@@ -17,6 +17,35 @@
 
 namespace ordeal::checker {
 
+// Many libraries store the absence of a vote as 0 or -1.
+inline bool may_mean_no_vote(const std::string& candidate) {
+  return candidate.empty() || candidate == "0" || candidate == "-1";
+}
+
+// The terms in which some events of a server may be missing. At first, that is every term.
+class IncompleteTerms {
+ public:
+  void begin_at(std::uint64_t term) { open_from_ = open_from_.value_or(term); }
+
+  void end_before(std::uint64_t term) {
+    std::pair range(open_from_.value_or(term), term);
+    open_from_.reset();
+    if (range.first >= range.second) return;
+    for (; !ranges_.empty() && ranges_.back().second >= range.first; ranges_.pop_back())
+      range = {std::min(range.first, ranges_.back().first), std::max(range.second, ranges_.back().second)};
+    ranges_.push_back(range);
+  }
+
+  bool contains(std::uint64_t term) const {
+    const auto range = std::ranges::upper_bound(ranges_, term, {}, [](const auto& one) { return one.second; });
+    return (open_from_ && term >= *open_from_) || (range != ranges_.end() && range->first <= term);
+  }
+
+ private:
+  std::optional<std::uint64_t> open_from_ = 0;
+  std::vector<std::pair<std::uint64_t, std::uint64_t>> ranges_;  // ascending and half-open
+};
+
 struct RaftFacts {
   struct Origin {  // of a fact
     std::size_t server = 0;
@@ -39,7 +68,7 @@ struct RaftFacts {
     bool is_damaged = false, reports_appends = false;
     std::map<std::uint64_t, std::vector<Vote>> votes{};  // by term
     std::map<std::uint64_t, std::uint64_t> stored{};     // the highest index that it ever held, by the entry's term
-    std::vector<std::pair<std::uint64_t, std::uint64_t>> incomplete{};  // ascending half-open ranges of terms
+    IncompleteTerms missing_votes{}, missing_entries{};
   };
   // An election or a commit. It may have been counted just before a change of the configuration, so a majority of
   // either is enough. 0: the configuration is unknown.

@@ -19,6 +19,9 @@ class ServerComparison {
         if (known != &server) known = nullptr;
       }
     }
+    for (const VoterSets& sets : facts.configurations) {
+      for (const std::string& name : sets.voters) by_name_.try_emplace(name);
+    }
   }
 
   void run() {
@@ -50,11 +53,7 @@ class ServerComparison {
   }
   std::string node_of(const std::string& name) const { return find(name) != nullptr ? find(name)->node : name; }
 
-  static bool is_incomplete(const Server& server, std::uint64_t term) {
-    const auto range =
-        std::ranges::upper_bound(server.incomplete, term, {}, [](const auto& one) { return one.second; });
-    return range != server.incomplete.end() && range->first <= term;
-  }
+  bool is_nobody(const std::string& name) const { return may_mean_no_vote(name) && !by_name_.contains(name); }
 
   // "n2 and n3 (of the voters n1, n2, n3)"; empty: the others are a majority.
   std::string opponents_in(std::size_t configuration, const Supports& supports) const {
@@ -100,6 +99,7 @@ class ServerComparison {
     checks(RaftRule::one_vote);
     const Vote* binding = &votes.front();
     for (const Vote& vote : votes) {
+      if (is_nobody(binding->candidate)) binding = &vote;
       const bool is_other = node_of(binding->candidate) != node_of(vote.candidate);
       if (is_other && (binding->synced || binding->start == vote.start)) {
         const bool has_restarted = binding->start > 0 && vote.start > binding->start;
@@ -115,12 +115,13 @@ class ServerComparison {
   bool may_have_elected(const Server& voter, const Server& leader, std::uint64_t term) const {
     if (&voter == &leader || !facts_.has_votes) return true;
     const auto votes = voter.votes.find(term);
-    if (votes == voter.votes.end()) return is_incomplete(voter, term);
+    if (votes == voter.votes.end()) return voter.missing_votes.contains(term);
     const auto is_for_leader = [&](const Vote& vote) {
+      if (is_nobody(vote.candidate)) return voter.missing_votes.contains(term);
       return find(vote.candidate) == nullptr || find(vote.candidate) == &leader;
     };
     return std::ranges::any_of(votes->second, is_for_leader) ||
-           (is_incomplete(voter, term) && std::ranges::none_of(votes->second, &Vote::synced));
+           (voter.missing_votes.contains(term) && std::ranges::none_of(votes->second, &Vote::synced));
   }
 
   void check_elections(std::uint64_t number, const Term& term) {
@@ -180,7 +181,7 @@ class ServerComparison {
       const std::string opponents = opponents_of(commit, [&](const Server& voter) {
         const auto stored = voter.stored.find(number);
         return (stored != voter.stored.end() && stored->second >= entry.index) || !voter.reports_appends ||
-               is_incomplete(voter, number);
+               voter.missing_entries.contains(number);
       });
       if (opponents.empty()) continue;
       facts_.report(RaftRule::commit_rule, {entry.index, number}, {commit.origin},

@@ -21,7 +21,7 @@ RegisterKeys::RegisterKeys(const Vocabulary& vocabulary, const LinearizableOptio
                            StreamLimits limits)
     : vocabulary_(vocabulary),
       has_cas_(options.model == ModelName::cas_register),
-      nil_reads_say_nothing_(options.nil_reads_say_nothing && !options.initial.is_nil()),
+      nil_reads_say_nothing_(options.ignores_nil_reads()),
       failed_cas_(options.failed_cas),
       initial_(initial),
       limits_(limits) {}

@@ -139,6 +139,7 @@ class BatchLoop {
     const bool counts =
         (!cancelled && !must_repeat) || outcome.status == RunStatus::failed || outcome.end == RunEnd::crashed;
     clean_up(job, outcome, counts);
+    if (counts) options_.observe(job.spec, outcome);
     if (counts) batch_.finished(job.spec, outcome);
     return true;
   }

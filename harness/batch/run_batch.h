@@ -17,18 +17,19 @@
 
 namespace ordeal::harness {
 
+// `run.directory` is set, even for a run of a series.
+using RunHandler = std::function<void(const RunSpec& run, const RunOutcome& outcome)>;
+
 struct BatchOptions {
   int jobs = 0;  // runs in parallel; 0: as many as the machine sustains
   std::filesystem::path program = std::filesystem::read_symlink("/proc/self/exe");
   std::function<bool()> interrupted = harness::interrupted;
   std::chrono::nanoseconds interruption_grace = std::chrono::seconds(30);  // then the remaining runs are killed
+  RunHandler observe = [](const RunSpec&, const RunOutcome&) {};  // sees each run before the client of the batch does
 
   // Also counts as interrupted once `budget` has passed from now, and then kills the runs at once.
   BatchOptions within(std::chrono::nanoseconds budget) const;
 };
-
-// `run.directory` is set, even for a run of a series.
-using RunHandler = std::function<void(const RunSpec& run, const RunOutcome& outcome)>;
 
 struct Batch {
   // Called whenever another run may start. nullopt: none for now; the batch is complete if none is running either.

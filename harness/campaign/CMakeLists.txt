@@ -3,6 +3,7 @@ find_package(SQLite3 REQUIRED)
 harness_library(campaign
   SOURCES
     campaign_request.cc execute_campaign.cc
+    build_identity.cc ledger.cc
     campaign.cc feature_filter.cc fitted_campaign.cc numbered_run.cc run_campaign.cc run_profile.cc run_scheduler.cc
     study_failures.cc
     coverage/assertion_coverage.cc coverage/behavior_curve.cc coverage/code_coverage.cc coverage/coverage_collector.cc

@@ -19,6 +19,7 @@
 
 #include "harness/batch/make_build.h"
 #include "harness/batch/run_spec.h"
+#include "harness/campaign/build_identity.h"
 #include "harness/campaign/run_profile.h"
 
 namespace ordeal::harness {
@@ -31,6 +32,7 @@ struct PlanFit {
   TestSource source{};
   Profile profile{};
   bool can_simulate = false;  // known only if the campaign sweeps or mixes modes
+  std::string identity{};     // a key of Campaign::identities
 };
 
 struct CampaignPlan {
@@ -66,7 +68,8 @@ struct Campaign {
   bool deterministic = false;
   bool mixes_modes = false;  // it simulates some of its scenarios
   KeepRules keep{};
-  std::string known{};  // a file with known failures; empty: there is none
+  std::string known{};                                // a file with known failures; empty: there is none
+  std::map<std::string, BuildIdentity> identities{};  // for each build and target; parse_campaign() leaves it empty
 };
 
 // Unless the campaign specifies it: a fifth of the time for which it has searched, at most 10 minutes. Less than 10 s

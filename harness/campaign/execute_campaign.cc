@@ -69,11 +69,28 @@ bool is_resumable(const CampaignRow& last, const Campaign& campaign, const Campa
   return same_shard && campaign.seed.value_or(last.seed) == last.seed;
 }
 
+// What the runs of `last` used that has changed since; empty: nothing.
+std::string change_since(const CampaignRow& last, const Campaign& campaign, const fs::path& store) {
+  std::error_code no_runs;
+  for (const fs::path& record : fs::directory_iterator(store / last.folder, no_runs)) {
+    const auto identity = campaign.identities.find(record.stem().stem());
+    if (identity == campaign.identities.end()) continue;
+    if (std::string change = identity->second.first_change_since(record); !change.empty()) return change;
+  }
+  return "";
+}
+
 // The row of the campaign that --resume continues, or a new one.
 CampaignRow row_for(const Campaign& campaign, const CampaignRequest& flags, CampaignIndex& index) {
   const Shard shard = shard_of(flags.shard);
   const std::optional<CampaignRow> last = index.newest(campaign.name);
-  if (flags.resume && last && is_resumable(*last, campaign, flags)) {
+  const bool resumes = flags.resume && last && is_resumable(*last, campaign, flags);
+  if (const std::string change = resumes ? change_since(*last, campaign, flags.store) : ""; !change.empty()) {
+    const std::string why = fmt::format(
+        "--resume: the interrupted campaign tested another build, because {} has changed", for_terminal(change));
+    if (flags.shard.empty()) throw ConfigError(why + "; omit --resume to start a new campaign");
+    os::log_warning("{}; starting a new campaign", why);
+  } else if (resumes) {
     if (flags.shard.empty() && last->shard_count > 1) {
       throw ConfigError(
           fmt::format("--resume: this campaign was started with --shard {}/{}; resume it with the same flag",
@@ -142,6 +159,28 @@ std::vector<Problem> make_builds(const CampaignRequest& flags, const Campaign& c
   return problems;
 }
 
+// Calibrates each build, and tries to simulate it.
+std::vector<AuxiliaryRun> prepare_builds(Campaign& campaign, const CampaignOptions& options, TestImporter& importer,
+                                         bool runs_here) {
+  std::vector<AuxiliaryRun> runs;
+  for (std::size_t build = 0; build < campaign.builds.size(); ++build) {
+    if (options.missing.contains(build)) continue;
+    fit_campaign(campaign, build, options.binaries[build], importer);
+    if (!runs_here) continue;
+    const std::string& name = campaign.builds[build].name;
+    for (const Results& failed : importer.take_failed_calibrations())
+      runs.push_back({"calibration", name, failed.folder, classify_run(failed)});
+    const fs::path run = options.store / "campaigns" / campaign.name / fmt::format("simulation-trial-{}", build + 1);
+    const SimulationTrial trial = try_simulation(campaign, build, run);
+    runs.push_back({"simulation trial", name, run, trial.outcome});
+    if (trial.problem.empty() || interrupted()) continue;
+    options.say(fmt::format("{}a short simulated run did not pass (build: {}): {}{}",
+                            trial.can_simulate ? "" : "using only real time and no sweeps, because ", name,
+                            trial.problem, fs::exists(run) ? "; see " + as_typed(run) : ""));
+  }
+  return runs;
+}
+
 void print_run(const RunRow& run) {
   if (run.plan == sweep_scenario && run.outcome == RunStatus::passed) return;  // there are thousands
   const std::string& detail = is_conclusive(run.outcome) ? run.fingerprint : run.why;
@@ -152,12 +191,12 @@ void print_run(const RunRow& run) {
 
 // Executes the runs and studies the failures. Marks the campaign as ended unless something stops it early.
 void run_to_the_end(const Campaign& campaign, const CampaignRow& row, const SlurmOptions& slurm,
-                    const CampaignOptions& options, CampaignIndex& index) {
+                    const CampaignOptions& options, CampaignIndex& index, Ledger& ledger) {
   if (options.missing.size() == campaign.builds.size()) {
     throw std::runtime_error("no build is usable: " + index.problems(row.id).front().text);
   }
   const CampaignEnd end = slurm.shards > 0 ? run_on_slurm(campaign, row, slurm, options, index)
-                                           : run_campaign(campaign, row, options, index);
+                                           : run_campaign(campaign, row, options, index, ledger);
   if (end == CampaignEnd::hopeless) {
     const std::vector<RunRow> runs = index.runs(row.id);
     throw std::runtime_error(
@@ -169,7 +208,7 @@ void run_to_the_end(const Campaign& campaign, const CampaignRow& row, const Slur
   // Shards have each done this themselves.
   if (is_complete && slurm.shards == 0) {
     const auto failures = [&] { return summarize_campaign(index, row, index.known_failures(row.id), today()); };
-    study_failures(campaign, failures, fs::absolute(options.store), index);
+    study_failures(campaign, failures, fs::absolute(options.store), index, ledger);
   }
   if (is_complete && !interrupted()) {
     index.end_campaign(row.id, utc_text(std::chrono::system_clock::now()));
@@ -204,15 +243,17 @@ CampaignSummary execute_campaign(const CampaignRequest& flags) {
   leave_out_unsupported(campaign, say);
   SlurmOptions slurm = slurm_options(flags);
   const std::vector<KnownFailure> known = known_failures(campaign.known);
+  const auto is_known = [&](const std::string& fingerprint) {
+    return find_known(known, fingerprint, today()) != nullptr;
+  };
   CampaignOptions options{.batch = {.jobs = campaign.jobs},
                           .store = flags.store,
                           .shard = shard_of(flags.shard),
                           .scratch = flags.scratch,
-                          .ended = print_run,
                           .is_enough =
                               [&](const RunRow& run) {
                                 return flags.stop_on_failure && run.outcome == RunStatus::failed &&
-                                       find_known(known, run.fingerprint, today()) == nullptr;
+                                       !is_known(run.fingerprint);
                               },
                           .say = say};
   remember_interruptions();
@@ -223,17 +264,8 @@ CampaignSummary execute_campaign(const CampaignRequest& flags) {
   const ProbeCache probe_cache;  // the importer and the runs ask a build for its version once
   // Each shard calibrates on its own machine.
   TestImporter importer({.store = slurm.shards > 0 ? "" : flags.store, .scratch = flags.scratch});
-  for (std::size_t build = 0; build < campaign.builds.size(); ++build) {
-    if (options.missing.contains(build)) continue;
-    fit_campaign(campaign, build, options.binaries[build], importer);
-    if (slurm.shards > 0) continue;
-    const fs::path run = options.store / "campaigns" / campaign.name / fmt::format("simulation-trial-{}", build + 1);
-    const SimulationTrial trial = try_simulation(campaign, build, run);
-    if (trial.problem.empty() || interrupted()) continue;
-    say(fmt::format("{}a short simulated run did not pass (build: {}): {}{}",
-                    trial.can_simulate ? "" : "using only real time and no sweeps, because ",
-                    campaign.builds[build].name, trial.problem, fs::exists(run) ? "; see " + as_typed(run) : ""));
-  }
+  const std::vector<AuxiliaryRun> preparations =
+      prepare_builds(campaign, options, importer, /*runs_here=*/slurm.shards == 0);
   CampaignIndex index(flags.store);
   const CampaignRow row = row_for(campaign, flags, index);
   say(fmt::format("campaign {}, seed {}; storing runs in {}", campaign.name, row.seed,
@@ -244,7 +276,9 @@ CampaignSummary execute_campaign(const CampaignRequest& flags) {
     index.begin_attempt(row.id, known);
     for (const Problem& problem : failed_builds) index.add_problem(row.id, problem);
     for (const GitBuild& build : git_builds) index.set_git_build(row.id, build);
-    run_to_the_end(campaign, row, slurm, options, index);
+    Ledger ledger(index, row, {options.shard, is_known, print_run});
+    for (const AuxiliaryRun& run : preparations) ledger.add(run);
+    run_to_the_end(campaign, row, slurm, options, index, ledger);
   } catch (const std::exception& error) {
     return aborted_night(row, known, error.what(), index);
   }

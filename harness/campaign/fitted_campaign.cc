@@ -7,8 +7,10 @@
 
 #include "harness/batch/import/test_importer.h"
 #include "harness/batch/run_batch.h"
+#include "harness/campaign/ledger.h"
 #include "harness/campaign/sweep/sweep.h"
 #include "harness/cluster/builds/build_files.h"
+#include "harness/record/logs/log_marks.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/generate/best_addition.h"
@@ -66,6 +68,12 @@ std::set<std::filesystem::path> unsupported_scenarios(const Target& target,
   return files;
 }
 
+// The target never served, or it failed after a system call that the simulator lacks.
+bool may_be_due_to_simulator(const RunOutcome& failure) {
+  return anomaly_of_symptom(symptom_of(*failure.results)) != inconsistency_anomaly &&
+         (all_operations(*failure.results).ok == 0 || failure.log.find(refusal_mark) != std::string::npos);
+}
+
 // It elects, replicates and restarts. A target that needs longer for that would get too few simulated runs.
 SimulationTrial simulate_briefly(const TestSource& source, const std::filesystem::path& directory) {
   constexpr std::chrono::seconds max_time{45};
@@ -76,12 +84,24 @@ SimulationTrial simulate_briefly(const TestSource& source, const std::filesystem
   const RunSpec run{.test = subject.test_of({0, {generate::survey_of(nemesis::EventKind::thread)}}),
                     .directory = directory};
   SimulationTrial trial{false, "it took more than " + duration_text(max_time)};
-  const auto finished = [&](const RunSpec&, const RunOutcome& outcome) {
-    const bool is_inconsistent =
-        outcome.results && anomaly_of_symptom(symptom_of(*outcome.results)) == inconsistency_anomaly;
-    trial = outcome.status == RunStatus::passed ? SimulationTrial() : SimulationTrial{is_inconsistent, outcome.reason};
+  const auto finished = [&](const RunSpec& ended, const RunOutcome& reported) {
+    const RunOutcome outcome = with_proven_violation(ended, reported);
+    trial = {is_conclusive(outcome.status), outcome.reason, outcome};
   };
   run_in_order({run}, finished, BatchOptions().within(max_time));
+  if (trial.outcome.status == RunStatus::failed && may_be_due_to_simulator(trial.outcome)) {
+    trial = {false, trial.problem};
+    RunSpec real{.test = with_script(sample.test, subject.scripts.front().script),
+                 .directory = directory.native() + "-real-time"};
+    const auto confirm = [&](const RunSpec&, const RunOutcome& outcome) {
+      if (outcome.status != RunStatus::failed) return;
+      trial.outcome = outcome;
+      std::filesystem::remove_all(directory);
+      std::filesystem::rename(real.directory, directory);
+    };
+    run_in_order({real}, confirm, {});
+    std::filesystem::remove_all(real.directory);
+  }
   if (trial.problem.empty()) std::filesystem::remove_all(directory);
   return trial;
 }
@@ -101,6 +121,7 @@ TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const
 }
 
 void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::path& binary, TestImporter& importer) {
+  std::map<std::string, std::size_t> targets;  // each plan may name its own
   for (CampaignPlan& plan : campaign.plans) {
     TestRequest request = request_of(campaign, plan, campaign.builds[build]);
     request.binary = binary;
@@ -117,7 +138,11 @@ void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::
         return RunProfile{.features = {{"of " + name}}};  // the run reports the error
       }
     };
-    plan.fits[build] = {{request, std::bind_front(&TestImporter::load, &importer)}, profile};
+    const std::size_t number = targets.try_emplace(sample.target.source, targets.size() + 1).first->second;
+    const std::string identity = fmt::format("build-{}-target-{}", build + 1, number);
+    campaign.identities.try_emplace(identity, sample);
+    plan.fits[build] = {
+        .source = {request, std::bind_front(&TestImporter::load, &importer)}, .profile = profile, .identity = identity};
   }
 }
 

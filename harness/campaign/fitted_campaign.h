@@ -8,6 +8,7 @@
 
 #include "harness/batch/import/test_importer.h"
 #include "harness/campaign/campaign.h"
+#include "harness/run/run_outcome.h"
 
 namespace ordeal::harness {
 
@@ -16,8 +17,9 @@ namespace ordeal::harness {
 void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::path& binary, TestImporter& importer);
 
 struct SimulationTrial {
-  bool can_simulate = true;  // also if the run showed inconsistent data, which is what the campaign searches for
+  bool can_simulate = true;  // also if the run showed a failure of the target
   std::string problem{};     // empty: the run passed, or was not needed
+  RunOutcome outcome{};      // it is a failure only if the simulator is not to blame
 };
 
 // After fit_campaign(), sets the plans' `can_simulate` from a short run. That run replaces `directory`, and is kept

@@ -22,6 +22,8 @@
 
 namespace ordeal::harness {
 
+inline constexpr std::uint64_t last_numbered_run = 1'000'000'000;  // auxiliary runs (ledger.h) have higher numbers
+
 struct NumberedRun {
   std::uint64_t number = 0;
   std::size_t plan = 0, build = 0;  // indices into the campaign's lists

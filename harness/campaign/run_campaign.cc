@@ -18,6 +18,7 @@
 #include "harness/record/history/history_source.h"
 #include "harness/record/results/results.h"
 #include "harness/report/write_reports.h"
+#include "harness/run/before_start.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
@@ -29,12 +30,16 @@ using Clock = std::chrono::steady_clock;
 
 class LocalCampaign {
  public:
-  LocalCampaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options, CampaignIndex& index)
-      : campaign_(campaign), row_(row), options_(options), index_(index) {
+  LocalCampaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options, CampaignIndex& index,
+                Ledger& ledger)
+      : campaign_(campaign), row_(row), options_(options), index_(index), ledger_(ledger) {
     if (!options.scratch.empty()) fs::create_directories(options.scratch);
+    fs::create_directories(options.store / row.folder);
   }
 
   CampaignEnd run() {
+    const auto is_enough = [&](const RunRow& run) { return run.number > last_numbered_run && options_.is_enough(run); };
+    if (std::ranges::any_of(index_.runs(row_.id), is_enough)) return CampaignEnd::enough;
     const BatchEnd end = run_batch({.next = std::bind_front(&LocalCampaign::next, this),
                                     .finished = std::bind_front(&LocalCampaign::record, this),
                                     .should_stop =
@@ -46,6 +51,7 @@ class LocalCampaign {
                                    options_.batch);
     index_.spend(row_.id, spent().count());
     coverage_.finish(index_);
+    add_earlier_sweep_failures();
     write_sweep_pages(campaign_, scheduler_.sweeps(), options_.shard, options_.store / row_.folder);
     return end == BatchEnd::interrupted ? CampaignEnd::interrupted : end_;
   }
@@ -56,6 +62,7 @@ class LocalCampaign {
   }
 
   std::optional<RunSpec> next(std::size_t running) {
+    if (!repeats_.empty()) return std::move(repeats_.extract(repeats_.begin()).mapped());
     const auto left = std::chrono::duration_cast<nanoseconds>(campaign_.budget - spent());
     // A run that would end long after the budget is not started.
     if (end_ != CampaignEnd::done || left <= scheduler_.usual_length()) return std::nullopt;
@@ -113,34 +120,67 @@ class LocalCampaign {
     return spec;
   }
 
+  // The journal of a sweep also holds the failures that earlier commands have found in the same build.
+  void add_earlier_sweep_failures() {
+    for (const auto& [build, sweep] : scheduler_.sweeps()) {
+      for (const auto& [fingerprint, failure] : sweep.report().failures) {
+        const RunDirectory directory(sweep.directory() / failure.result.run);
+        const bool is_kept = fs::exists(directory.results());
+        Results results = is_kept ? results_in(directory) : Results();
+        results.fingerprint = fingerprint;
+        results.verdict = static_cast<checker::Verdict>(failure.result.verdict);
+        ledger_.add({"earlier sweep",
+                     campaign_.builds[build].name,
+                     is_kept ? directory.path() : "",
+                     {RunStatus::failed, RunEnd::checked, failure.result.reason, results}});
+      }
+    }
+  }
+
+  // False: the run needs the simulator, as when it stalls a thread.
+  bool repeat_in_real_time(RunSpec run, const RunOutcome& outcome) try {
+    require_points(run.test.script, /*is_simulated=*/false);
+    options_.say(fmt::format("repeating run {} in real time, because its simulation did not finish: {}", run.id,
+                             outcome.reason));
+    scheduler_.move_to_real_time(run.id);
+    run.test.clock = {};
+    run.test.command.clear();
+    run.limits.timeout = limits_of(run.test).timeout;
+    fs::remove(run.directory.native() + ".log");
+    repeats_.emplace(run.id, run);
+    return true;
+  } catch (const ConfigError&) {
+    return false;
+  }
+
   void record(const RunSpec& run, RunOutcome outcome) {
     constexpr int max_failures_without_verdict = 8;
+    if (scheduler_.chose_to_simulate(run.id) && outcome.status == RunStatus::harness_failure && run.rejection.empty()) {
+      outcome = with_proven_violation(run, outcome);
+      if (!outcome.results && outcome.end != RunEnd::crashed && repeat_in_real_time(run, outcome)) return;
+    }
     scheduler_.interpret(run.id, run.directory, outcome);
+    const NumberedRun numbered = numbered_run(campaign_, row_.seed, run.id).value();
+    const std::string& identity = campaign_.plans[numbered.plan].fits.at(numbered.build).identity;
     const RunDirectory directory(run.directory);
+    if (outcome.results)
+      identities_.at(identity).add_run(
+          directory,
+          options_.store / row_.folder / fmt::format("{}.{}{}", identity, options_.shard.k, identity_extension));
+    fs::remove(directory.inputs());
     const bool passed = outcome.status == RunStatus::passed,
                harness_failed = outcome.status == RunStatus::harness_failure;
     RunRow row = std::move(running_.extract(run.id).mapped());
     if (fs::exists(run.directory)) row.workload = workloads::name_of(run.test.settings().workload);
-    row.outcome = outcome.status;
-    row.verdict = harness_failed ? harness_failure_verdict : missing_verdict;
-    row.why = outcome.reason;
-    const Behaviors behaviors =
-        coverage_.collect(numbered_run(campaign_, row_.seed, run.id).value().build, run.directory);
+    const Behaviors behaviors = coverage_.collect(numbered.build, run.directory);
     if (passed && row.plan == sweep_scenario) fs::remove_all(run.directory);
-    row.bytes = bytes_of(directory);
-    const bool is_reduced = passed || (outcome.results && !fs::exists(directory.history()));
-    row.kept = !fs::exists(run.directory) ? Kept::nothing : is_reduced ? Kept::results : Kept::all;
-    if (outcome.results) {
-      record_results(*outcome.results, row);
-      ++checked_;
-    }
+    if (outcome.results) ++checked_;
     if (!options_.scratch.empty()) move_to_store(run.directory, options_.store / row.folder);
-    index_.add_run(row_.id, row, outcome.results, behaviors);
+    row = ledger_.add(row, outcome, behaviors);
     index_.spend(row_.id, spent().count());
     const std::uint64_t expected = scheduler_.finish(run.id, outcome).disk_bytes;
     overhead_ = std::max(overhead_, row.bytes - std::min(row.bytes, expected));
     if (!passed) shrink_store(campaign_, options_.store, index_);
-    options_.ended(row);
     if (harness_failed && checked_ == 0 && ++harness_failures_ >= max_failures_without_verdict)
       end_ = CampaignEnd::hopeless;
     if (options_.is_enough(row)) end_ = CampaignEnd::enough;
@@ -158,6 +198,8 @@ class LocalCampaign {
   const CampaignRow& row_;
   const CampaignOptions& options_;
   CampaignIndex& index_;
+  Ledger& ledger_;
+  std::map<std::string, BuildIdentity> identities_ = campaign_.identities;
   CoverageCollector coverage_{campaign_, row_, options_.store, options_.say};
   const Clock::time_point began_ = Clock::now();
   Clock::time_point shown_ = began_;
@@ -171,8 +213,9 @@ class LocalCampaign {
                            .store = options_.store},
                           index_.runs(row_.id)};
   std::map<std::uint64_t, RunRow> running_;
-  std::set<std::string> announced_;  // avoided features
-  std::uint64_t overhead_ = 0;       // the most by which a run directory has exceeded the estimate of its data
+  std::map<std::uint64_t, RunSpec> repeats_;  // in real time, by number
+  std::set<std::string> announced_;           // avoided features
+  std::uint64_t overhead_ = 0;                // the most by which a run directory has exceeded the estimate of its data
   int harness_failures_ = 0;
   std::uint64_t checked_ = 0;  // how many runs reached a verdict
 };
@@ -192,9 +235,9 @@ void leave_results_of(const RunDirectory& folder) {
 }  // namespace
 
 CampaignEnd run_campaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options,
-                         CampaignIndex& index) {
+                         CampaignIndex& index, Ledger& ledger) {
   shrink_store(campaign, options.store, index);  // first, since the new runs may need that space
-  return LocalCampaign(campaign, row, options, index).run();
+  return LocalCampaign(campaign, row, options, index, ledger).run();
 }
 
 void shrink_store(const Campaign& campaign, const fs::path& store, CampaignIndex& index) {

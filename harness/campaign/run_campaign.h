@@ -13,6 +13,7 @@
 #include "harness/batch/run_batch.h"
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/index/campaign_index.h"
+#include "harness/campaign/ledger.h"
 #include "harness/campaign/numbered_run.h"
 
 namespace ordeal::harness {
@@ -24,7 +25,6 @@ struct CampaignOptions {
   std::set<std::size_t> missing{};                // builds that could not be made; their runs are skipped
   Shard shard{};
   std::filesystem::path scratch{};  // where runs are executed, on a disk of this machine; empty: in the store
-  std::function<void(const RunRow& run)> ended;
   std::function<bool(const RunRow& run)> is_enough;  // true: the campaign ends after this run
   std::function<void(const std::string& line)> say;
 };
@@ -35,7 +35,7 @@ enum class CampaignEnd : std::uint8_t { done, enough, interrupted, disk_full, ho
 // `row` must be in the index. Runs of it that have already ended are not repeated. If the campaign is interrupted, its
 // running runs get time to end, but only those that have failed by then are added to the index.
 CampaignEnd run_campaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options,
-                         CampaignIndex& index);
+                         CampaignIndex& index, Ledger& ledger);
 
 // Removes what the campaign's rules do not allow to be kept, and the links to it in the stored pages.
 void shrink_store(const Campaign& campaign, const std::filesystem::path& store, CampaignIndex& index);

@@ -26,7 +26,9 @@ RunScheduler::RunScheduler(const Campaign& campaign, SchedulerOptions options, c
       options_(std::move(options)),
       filters_(campaign.builds.size()),
       sweeps_(open_sweeps(campaign, {.store = options_.store, .seed = options_.seed, .shard = options_.shard})) {
-  for (const RunRow& row : done) done_[row.number] = row.seed;
+  for (const RunRow& row : done) {
+    if (row.number <= last_numbered_run) done_[row.number] = row.seed;
+  }
   // The index does not record overload, so runs without a verdict are not held against their features.
   for (const RunRow& row : std::span(done).last(std::min(done.size(), FeatureFilter::window * filters_.size()))) {
     std::optional<NumberedRun> run = numbered_run(campaign, options_.seed, row.number);
@@ -205,7 +207,7 @@ void RunScheduler::interpret(std::uint64_t number, const std::filesystem::path& 
   const ScheduledRun& ended = running_.at(number);
   if (is_sweep(ended.run)) sweeps_.at(ended.run.build).finish(number, directory, outcome);
   const bool has_met_limit = outcome.status == RunStatus::harness_failure && outcome.end != RunEnd::crashed;
-  if (!has_met_limit || !ended.is_simulated || campaign_.deterministic) return;
+  if (!has_met_limit || !chose_to_simulate(number)) return;
   outcome.status = RunStatus::inconclusive;
   outcome.reason =
       outcome.end == RunEnd::hung ? "the simulation took too long" : "in deterministic mode: " + outcome.reason;

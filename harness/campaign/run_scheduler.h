@@ -61,6 +61,10 @@ class RunScheduler {
   const ScheduledRun* peek(std::uint64_t spare_bytes = std::numeric_limits<std::uint64_t>::max());
   // Call it after peek() has returned a run. `left` is the rest of the budget. The id is the run's number.
   RunSpec start(std::chrono::nanoseconds left);
+  bool chose_to_simulate(std::uint64_t number) const {
+    return running_.at(number).is_simulated && !campaign_.deterministic;
+  }
+  void move_to_real_time(std::uint64_t number) { running_.at(number).is_simulated = false; }
   // Call it before finish(). A run is inconclusive if it has missed its point, or has met a limit of a simulation that
   // the user did not ask for.
   void interpret(std::uint64_t number, const std::filesystem::path& directory, RunOutcome& outcome);

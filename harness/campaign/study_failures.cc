@@ -13,6 +13,7 @@
 #include "harness/study/explain/explain_run.h"
 #include "harness/study/shrink/shrink_run.h"
 #include "harness/text/quantities.h"
+#include "harness/verdict/diagnosis/symptom.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -25,12 +26,13 @@ std::filesystem::path scratch_beside(const RunDirectory& run) {
 }
 
 // The simulated network is a model, so a failure is also tried on the real one, whatever the budgets are.
-void confirm_failure(const Campaign& campaign, RunRow run, const RunDirectory& folder, CampaignIndex& index) try {
+void confirm_failure(const Campaign& campaign, RunRow run, const RunDirectory& folder, const BatchOptions& batch,
+                     CampaignIndex& index) try {
   if (!run.cause.repeatability.empty() || interrupted() || !can_replay_exactly(folder)) return;
   const auto say = [&](const std::string& line) { os::log_info("run {}: {}", run.number, line); };
   say("replaying it exactly and in real time");
   const Causality causality =
-      test_repeatability(folder, {.batch = {.jobs = campaign.jobs},
+      test_repeatability(folder, {.batch = batch,
                                   .directory = scratch_beside(folder),
                                   .budget = {},
                                   .runs = campaign.replays > 0 ? campaign.replays : real_time_replays,
@@ -42,13 +44,18 @@ void confirm_failure(const Campaign& campaign, RunRow run, const RunDirectory& f
   os::log_warning("cannot replay run {}: {}", run.number, error.what());
 }
 
-void replay_failure(const Campaign& campaign, const RunRow& run, const RunDirectory& folder, CampaignIndex& index) {
-  if (is_simulated(folder)) return confirm_failure(campaign, run, folder, index);
+void replay_failure(const Campaign& campaign, const RunRow& run, const RunDirectory& folder, CampaignIndex& index,
+                    Ledger& ledger) {
+  const auto add_other_failure = [&](const RunSpec& replay, const RunOutcome& outcome) {
+    if (outcome.results && anomaly_of_symptom(symptom_of(*outcome.results)) != anomaly_of_symptom(run.symptom))
+      ledger.add({"replay", run.build, replay.directory, outcome});
+  };
+  const BatchOptions batch{.jobs = campaign.jobs, .observe = add_other_failure};
+  if (is_simulated(folder)) return confirm_failure(campaign, run, folder, batch, index);
   if (campaign.replays == 0 || run.replays.runs > 0 || interrupted()) return;
   os::log_info("replaying run {} ({})", run.number, counted(static_cast<std::uint64_t>(campaign.replays), "replay"));
-  const Tally tally =
-      trial(read_recorded_run(folder).test, std::nullopt,
-            {.batch = {.jobs = campaign.jobs}, .directory = scratch_beside(folder), .times = campaign.replays});
+  const Tally tally = trial(read_recorded_run(folder).test, std::nullopt,
+                            {.batch = batch, .directory = scratch_beside(folder), .times = campaign.replays});
   index.record_replays(run.id, tally.rate);
   std::filesystem::remove_all(scratch_beside(folder));
 }
@@ -107,7 +114,7 @@ void explain_campaign_run(const Campaign& campaign, RunRow run, const RunDirecto
 }  // namespace
 
 void study_failures(const Campaign& campaign, const std::function<CampaignSummary()>& read_summary,
-                    const std::filesystem::path& store, CampaignIndex& index) {
+                    const std::filesystem::path& store, CampaignIndex& index, Ledger& ledger) {
   const ProbeCache probe_cache;
   CampaignSummary night = read_summary();
   // An explanation often covers several groups, so the first gets most of the time, and the groups are formed again.
@@ -130,7 +137,7 @@ void study_failures(const Campaign& campaign, const std::function<CampaignSummar
   for (const FailureGroup& group : night.failures) {
     if (!group.is_known && group.runs.front().kept == Kept::all) runs.push_back(group.runs.front());
   }
-  for (const RunRow& run : runs) replay_failure(campaign, run, RunDirectory(store / run.folder), index);
+  for (const RunRow& run : runs) replay_failure(campaign, run, RunDirectory(store / run.folder), index, ledger);
   end = Clock::now() + campaign.shrink;
   std::ptrdiff_t waiting = std::ssize(runs);
   for (const RunRow& run : runs) shrink_failure(campaign, run, RunDirectory(store / run.folder), end, waiting--, index);

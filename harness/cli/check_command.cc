@@ -116,8 +116,8 @@ Action declare_check(CLI::App& app) {
       ->check(one_of({"auto", "tuples", "no"}))
       ->capture_default_str();
   app.add_option("--nil-reads", flags->nil_reads,
-                 "Whether reads of nil are checked when the initial value is not nil. auto ignores them in Jepsen's "
-                 "formats, as Knossos does")
+                 "Whether reads of nil are checked. auto ignores them in Jepsen's formats, as Knossos does, "
+                 "unless the initial value is nil")
       ->check(one_of({"auto", "checked", "ignored"}))
       ->capture_default_str();
   app.add_option("--field", flags->fields,

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 #include <chrono>
 #include <memory>
@@ -102,6 +103,8 @@ int bundle_run(const std::string& path, const BundleFlags& flags) {
     for (const fs::path& file : files) names += " " + file.filename().string();
     print("includes", as_typed(directory) + ":" + names);
   }
+  print("review", fmt::format("ordeal recognizes secrets only by name, so check these files and variables: {}",
+                              fmt::join(bundle.to_review, ", ")));
   for (const std::string& note : bundle.notes) print("note", note);
   for (const std::string& hint : bundle.hints) print("hint", hint);
   print("bundle",

@@ -69,7 +69,7 @@ int shrink(const ShrinkFlags& flags) {
   RecordedRun run =
       !flags.real_time && can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
   if (!flags.binary.empty()) run.test.build = fs::absolute(flags.binary);
-  const fs::path file = flags.to.empty() ? folder.shrunk_plan() : fs::path(flags.to);
+  const fs::path file = flags.to.empty() || flags.regression ? folder.shrunk_plan() : fs::path(flags.to);
   remember_interruptions();
   outlive_readers();
   const ProbeCache probe_cache;  // one for the batches of all candidates
@@ -87,8 +87,8 @@ int shrink(const ShrinkFlags& flags) {
                small.plan->size, small.plan->size_before, to_string(small.plan->rate), as_typed(fs::absolute(file)),
                program_as_typed(), repeat_flags(run.test));
   }
-  const fs::path scenario = fs::absolute(file).replace_filename(
-      (flags.regression ? folder.regression() : folder.shrunk_scenario()).filename());
+  const fs::path scenario = flags.regression ? fs::absolute(flags.to.empty() ? folder.regression() : fs::path(flags.to))
+                                             : fs::absolute(file).replace_filename(folder.shrunk_scenario().filename());
   if (small.scenario) write_scenario(*small.scenario, scenario, run.test, folder);
   if ((small.plan || small.scenario) && !flags.control.empty())
     fmt::print("control      passed on {}\n", flags.control);
@@ -119,8 +119,8 @@ Action declare_shrink(CLI::App& app) {
   add_jobs(app, flags->jobs, "as many as the machine sustains; a deterministic run uses one");
   app.add_option("--binary", flags->binary, "Test this binary instead of the recorded binary")->type_name("FILE");
   app.add_option("--to", flags->to,
-                 "Write the shrunk plan to this file and the shrunk scenario next to it (default: shrunk.yaml in the "
-                 "run directory)")
+                 "Write the regression test or the shrunk plan to this file, and a shrunk scenario next to it "
+                 "(default: in the run directory)")
       ->type_name("FILE");
   app.add_option("--control", flags->control, "Accept only candidates that pass on this correct binary")
       ->type_name("FILE");

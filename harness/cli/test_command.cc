@@ -17,11 +17,13 @@
 #include "harness/cli/version_text.h"
 #include "harness/run/process/outlive_readers.h"
 #include "harness/run/process/program.h"
+#include "harness/run/run_outcome.h"
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/suggestion.h"
 #include "harness/study/next_step.h"
+#include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {
@@ -50,6 +52,16 @@ CommandArguments step_after_pass(const TestRequest& request, const Test& test) {
   return search_command(target, request.binary);
 }
 
+// A failure during the calibration fails the command, even if its tests pass.
+int with_calibration_failures(int exit_code, TestImporter& importer) {
+  for (const Results& failed : importer.take_failed_calibrations()) {
+    fmt::print(stderr, "FAILED during the calibration: {}; see {}\n", for_terminal(classify_run(failed).reason),
+               as_typed(RunDirectory(failed.folder).report()));
+    if (exit_code <= static_cast<int>(ExitCode::inconclusive)) exit_code = static_cast<int>(ExitCode::violated);
+  }
+  return exit_code;
+}
+
 int sweep_scenarios(const TestFlags& flags, const std::vector<std::string>& names) {
   SweepLimits limits{.batch = {.jobs = flags.suite.jobs}, .keeps_going = flags.request.keep_going};
   if (!flags.budget.empty()) limits.budget = duration_of_flag("--budget", flags.budget, "90s or 8h");
@@ -76,9 +88,9 @@ int sweep_scenarios(const TestFlags& flags, const std::vector<std::string>& name
   remember_interruptions();
   outlive_readers();
   options.seed = sweep.test.seed();
-  const ExitCode code = run_sweep(sweep, options, limits);
-  if (code == ExitCode::valid) print_next(step_after_pass(flags.request, sweep.test));
-  return static_cast<int>(code);
+  const int code = with_calibration_failures(static_cast<int>(run_sweep(sweep, options, limits)), importer);
+  if (code == 0) print_next(step_after_pass(flags.request, sweep.test));
+  return code;
 }
 
 int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
@@ -107,8 +119,9 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
       flags.suite.rows.push_back({fmt::format("{:<36} {:<26}", test.settings().name, mutant), test});
     }
   }
-  const int code =
-      run_suite(flags.suite, flags.options(flags.steps ? RunOptions::Output::log : RunOptions::Output::none));
+  const int code = with_calibration_failures(
+      run_suite(flags.suite, flags.options(flags.steps ? RunOptions::Output::log : RunOptions::Output::none)),
+      importer);
   if (code == 0 && !flags.suite.json && !flags.suite.is_matrix)
     print_next(step_after_pass(flags.request, flags.suite.rows.front().test));
   return code;
@@ -119,11 +132,12 @@ int run_with_summary(const TestFlags& flags) {
   if (flags.suite.is_matrix || flags.count > 1) return run_with_table(flags, {flags.request.name});
   outlive_readers();
   const auto output = flags.suite.json ? RunOptions::Output::json : RunOptions::Output::summary;
-  const Test test = TestImporter(flags.calibrator()).load(flags.request);
+  TestImporter importer(flags.calibrator());
+  const Test test = importer.load(flags.request);
   const EndedRun run = run_test(test, flags.options(output));
   if (!flags.suite.json && run.exit_code <= static_cast<int>(ExitCode::inconclusive) && !run.directory.empty())
     print_next(run.exit_code == 0 ? step_after_pass(flags.request, test) : step_after(RunDirectory(run.directory)));
-  return run.exit_code;
+  return with_calibration_failures(run.exit_code, importer);
 }
 
 int run_scenarios(TestFlags flags, const std::vector<std::string>& names) {

@@ -83,6 +83,7 @@ ClusterSession::ClusterSession(SessionOptions options)
       cluster_(*nodes_),
       machine_(recorder_, options_.hosts != nullptr ? std::nullopt : std::optional(options_.folder.path())),
       control_(target_, cluster_) {
+  keep_in_files(target_.log_alarms);
   target_.client.guide = cluster_.guide();
   target_.client.access = cluster_.access();
 }
@@ -244,7 +245,7 @@ void ClusterSession::read_at_the_end(const std::vector<workloads::Operation>& re
   recorder_.record(stage_event(stage::ended));
 }
 
-void ClusterSession::stop() {
+void ClusterSession::stop(bool saves_samples) {
   if (const std::shared_ptr<Adapter>& adapter = target_.client.running) {
     for (const std::string& remark : adapter->remarks()) say(redacted(remark));
     redact_file(options_.folder.path() / "adapter.log");
@@ -252,7 +253,8 @@ void ClusterSession::stop() {
   for (const nemesis::Node& node : cluster_.stop_all()) say(fmt::format("{} did not stop and was killed", node));
   if (sampler_) sampler_->finish();
   // The check needs them to place events without a timestamp.
-  if (sampler_ && target_.raft_events) write_file(options_.folder.path() / samples_file, sampler_->finish().to_csv());
+  if (sampler_ && (saves_samples || target_.raft_events))
+    write_file(options_.folder.path() / samples_file, sampler_->finish().to_csv());
   add_versions_to_starts(options_.folder.path(), options_.target, options_.binary, options_.origin.build.version);
   rethrow_failures();
 }

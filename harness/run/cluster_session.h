@@ -80,7 +80,7 @@ class ClusterSession {
   void await_majority(const workloads::Operation& probe, checker::Process first_process);
   // Asks the nodes that serve again.
   void read_at_the_end(const std::vector<workloads::Operation>& reads, const ReadBackOptions& options);
-  void stop();
+  void stop(bool saves_samples = false);  // with them, the checks can tell which log lines precede a fault
   // After stop(), if the run failed: writes samples.csv, and failure.pcap if it was requested.
   void save_observations(const RunDirectory& folder, const Results& results, const HistoryDigest& history);
 

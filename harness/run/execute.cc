@@ -15,6 +15,7 @@
 #include "harness/record/directory/exchanges_file.h"
 #include "harness/record/directory/points_file.h"
 #include "harness/record/directory/test_files.h"
+#include "harness/record/logs/sdk_assertions.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/run/before_start.h"
 #include "harness/run/executor/cluster_clients.h"
@@ -60,11 +61,9 @@ RunIntent intent_of_test(const Test& test) {
     if (change != nullptr && change->expect != script::Expect::failed && script.is_search())
       kinds.insert(nemesis::kind_of(nemesis::Membership{}));
   }
-  return {{kinds.begin(), kinds.end()},
-          script.has_load,
-          !script.is_search(),
-          test.policy.checks_steps,
-          test.policy.min_operations};
+  return {{kinds.begin(), kinds.end()}, script.has_load, !script.is_search(), test.policy.checks_steps,
+          test.policy.min_operations,
+          /*has_final_write=*/true};
 }
 
 // Everything that happens inside the sandbox.
@@ -111,10 +110,14 @@ class SandboxedRun {
     has_failed |= session_.lost_a_node();
     if (has_failed) session_.recorder().record(stage_event(stage::failed));
     // This comes first, because some targets append reads to their log, which could free a stuck follower.
-    if (!has_failed && checks_liveness_) compare_members();
+    if (!has_failed && checks_liveness_) {
+      compare_members();
+      write_to_each_group();
+    }
     read_keys_back(has_failed);
     enter("stopping");
-    session_.stop();
+    session_.stop(/*saves_samples=*/std::ranges::count(intent_of_test(test_).fault_kinds, nemesis::CorruptFile::name) >
+                  0);
   }
 
   void compare_members() {
@@ -122,6 +125,32 @@ class SandboxedRun {
     const std::vector<MemberProgress> members = executor_->await_convergence();
     if (supervise() != RunState::running) return;  // the wait was cut short
     for (const MemberProgress& member : members) session_.recorder().record(to_event(member));
+  }
+
+  void write_to_each_group() {
+    enter("final write");
+    FinalWrites writes = executor_->await_final_writes();
+    if (writes.accepted == 0 && writes.failure.empty() && load_wrote_after_healing_) {  // the client has no plain write
+      writes.accepted = *load_wrote_after_healing_ ? 1 : 0;
+      if (writes.accepted == 0) writes.excuse = "the client supports no other write with which to try longer";
+      if (writes.accepted == 0) writes.failure = "no write of the load succeeded after all faults were healed";
+    }
+    if (supervise() == RunState::running) session_.recorder().record(to_event(writes));
+  }
+
+  void record_failed_assertions() {
+    for (const FailedSdkAssertion& failure : read_sdk_assertions(working_.path()).failures)
+      session_.recorder().record(harness_event(failed_assertion_event, {{"place", failure.place}}, failure.node));
+  }
+
+  // The availability check takes a long silence for a suspended harness.
+  void record_silence() {
+    if (load_ == nullptr || load_has_ended_ || scheduler_.now() < next_silence_check_) return;
+    next_silence_check_ = scheduler_.now() + 400ms;
+    const LoadCounts counts = load_->counts();
+    const std::uint64_t completed = counts.ok + counts.fail + counts.info;
+    if (std::exchange(completed_, completed) == completed && counts.open > 0)
+      session_.recorder().record(stage_event(stage::waiting));
   }
 
   // After a failure, the reads only help to explain it.
@@ -189,12 +218,14 @@ class SandboxedRun {
       next_write = scheduler_.now() + 250ms;
     }
     load_->stop();
+    if (workloads::writes(plan_.workload)) load_wrote_after_healing_ = load_->counts().written > before;
     rethrow_failures();
     session_.recorder().record(stage_event(stage::load_ended));
   }
 
   RunState supervise() {
     rethrow_failures();
+    record_silence();
     if (online_ && !violation_reported_) check_online();
     if (online_ && scheduler_.now() >= next_refresh_) {
       next_refresh_ = scheduler_.now() + online_look_interval;
@@ -308,14 +339,17 @@ class SandboxedRun {
       .recorder = session_.recorder(),
       .log = [this](const std::string& line) { session_.say(line); },
       .resources = [this](const nemesis::Node& node) { return session_.cluster().resources(node); },
-      .save_points = [this](const std::vector<nemesis::Point>& points) { write_points(working_, points); }};
+      .save_points = [this](const std::vector<nemesis::Point>& points) { write_points(working_, points); },
+      .before_corruption = [this] { record_failed_assertions(); }};
   std::optional<FaultDriver> faults_;
   std::optional<OnlineCheck> online_;
   std::unique_ptr<TrafficCapture> capture_;
   std::optional<Executor> executor_;
 
   std::string phase_;
-  Scheduler::Time next_refresh_;
+  Scheduler::Time next_refresh_, next_silence_check_;
+  std::optional<std::uint64_t> completed_;        // operations of the load, at the last such check
+  std::optional<bool> load_wrote_after_healing_;  // nullopt: there is no load that writes
   bool load_has_ended_ = false;
   bool violation_reported_ = false;
   bool violated_ = false;  // so the run ends early

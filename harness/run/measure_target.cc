@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "harness/record/directory/test_files.h"
 #include "harness/run/cluster_session.h"
 #include "harness/run/load/load.h"
 #include "harness/run/run_life.h"
@@ -40,10 +41,17 @@ class Measurement {
     const Duration began = now();
     if (!session_.start()) throw std::runtime_error("a node crashed during startup");
     const Duration startup = since(began);
+    has_started_ = true;
     result.rate = measure_rate();
     result.startup = startup;  // only now, since a cluster that never serves has not started
     warn_about_empty_data();
     result.failover = measure_failover(Pace{.max_rate = result.rate}.request_timeout(50ms));
+  }
+
+  // False: the cluster never came up, which every run will report.
+  bool stop() {
+    if (has_started_) session_.stop();
+    return has_started_;
   }
 
  private:
@@ -148,6 +156,7 @@ class Measurement {
   ClusterSession session_;
   checker::Process first_process_ = 0;
   std::uint64_t fault_id_ = 0;
+  bool has_started_ = false;
 };
 
 }  // namespace
@@ -163,7 +172,9 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
   plan.nodes = std::clamp(3, file.target.nodes.least, file.target.nodes.most);
   if (!hosts.empty()) plan.nodes = std::min(plan.nodes, static_cast<int>(hosts.size()));
   plan.workload = calibration_workload(file.target);
-  plan.checks = workloads::checks_of(plan.workload);  // agents on hosts reject the checks of another workload
+  plan.checks = {"log-alarms", "status"};  // all writers send the same values
+  plan.clients = calibration_clients;
+  plan.duration = 5s;  // for a replay
   const NodeSetup setup = setup_for({.settings = plan}, slow.target, binary);
   const Target target = with_setup(slow.target, plan, setup);
   const Hosts connected = connect_hosts(plan, slow.yaml, setup);
@@ -171,20 +182,26 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
   const std::filesystem::path result_file = folder.path() / "calibration.yaml";
   const auto inside = [&] {
     Calibration result;
+    std::optional<Measurement> measurement;
     try {
-      Measurement({.plan = plan,
-                   .target = target,
-                   .binary = binary,
-                   .folder = folder,
-                   .origin = origin_of(target, binary, /*command=*/""),
-                   .mechanisms = setup.mechanisms,
-                   .print = [](const std::string&) {},
-                   .hosts = connected.empty() ? nullptr : &connected})
+      measurement
+          .emplace(SessionOptions{.plan = plan,
+                                  .target = target,
+                                  .binary = binary,
+                                  .folder = folder,
+                                  .origin = origin_of(target, binary, /*command=*/""),
+                                  .mechanisms = setup.mechanisms,
+                                  .print = [](const std::string&) {},
+                                  .hosts = connected.empty() ? nullptr : &connected})
           .run(result);
     } catch (const std::runtime_error& error) {
       os::log_warning("the calibration is incomplete (logs in {}): {}", as_typed(directory), error.what());
     }
     write_file(result_file, to_yaml(result));
+    if (!measurement || !measurement->stop()) return 0;
+    measurement.reset();
+    write_test(with_schedule({.target = slow, .build = binary}, plan), folder);
+    check_and_report({.plan = plan, .target = target, .folder = folder});
     return 0;
   };
   const auto network = connected.empty() ? SandboxNetwork::own : SandboxNetwork::of_machine;

@@ -1,4 +1,4 @@
-// Measures how fast a build is, on a cluster of its own. It checks nothing: judging a build is left to the runs. Call
+// Measures how fast a build is, on a cluster of its own. Its results show crashes and what the nodes report. Call
 // it while the process has a single thread, since it forks the sandbox.
 //
 // Clients write as fast as they can, which gives the rate. Then each node is paused in turn until a write succeeds at

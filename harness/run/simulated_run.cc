@@ -12,9 +12,11 @@
 
 #include "harness/cluster/nodes/cluster_error.h"
 #include "harness/cluster/nodes/node_log.h"
+#include "harness/cluster/nodes/opened_files.h"
 #include "harness/record/directory/coverage_environment.h"
 #include "harness/record/directory/sparse_file.h"
 #include "harness/record/history/open_sink.h"
+#include "harness/record/logs/log_marks.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/run/process/failure.h"
 #include "harness/run/process/interruption.h"
@@ -166,10 +168,11 @@ int run_simulated(const RunDirectory& folder, std::uint64_t seed, const Simulati
                              .data_directory = fixed_nodes_directory,
                              .trace = [&](const simulator::TraceEvent& event) { recorder.add(event); },
                              .finish = [&](bool was_disturbed) { recorder.finish(!was_disturbed); }};
+  options.before_open = std::bind_front(&OpenedFiles::before_open, OpenedFiles(fixed_run_directory));
   std::string refusal;
   options.refused = [&](std::uint16_t host, const std::string& what) {
     const std::string node = host == 0 ? "the adapter" : fmt::format("n{}", host);
-    refusal = fmt::format("a process of {} failed soon after deterministic mode had refused {}", node, printable(what));
+    refusal = fmt::format("a process of {} {} {}", node, refusal_mark, printable(what));
     if (host > 0) NodeLog(fs::path(fixed_nodes_directory) / node).mark(refusal);
   };
   if (input.branch) options.reseeds[nanoseconds(input.branch->at_ns)] = input.branch->seed;

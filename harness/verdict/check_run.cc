@@ -11,7 +11,7 @@
 #include "checker/availability/availability_check.h"
 #include "checker/availability/steady_leader_check.h"
 #include "checker/coverage/coverage.h"
-#include "checker/groups/group_availability.h"
+#include "checker/formats/derived/derived_stream.h"
 #include "checker/groups/group_status.h"
 #include "checker/pipeline/check_kind.h"
 #include "checker/pipeline/other_keys.h"
@@ -32,6 +32,7 @@
 #include "harness/verdict/resources/machine.h"
 #include "harness/verdict/run_checks.h"
 #include "harness/verdict/run_coverage.h"
+#include "harness/verdict/sanitizer_finding.h"
 #include "harness/verdict/sdk_finding.h"
 #include "nemesis/plan/voting_group.h"
 
@@ -83,8 +84,10 @@ void tell_stages(const RunStages& stages, const HistoryDigest& digest, Results& 
 // Reads the history once for all checks, and then collects their findings in the order of the report.
 class FinalCheck {
  public:
-  explicit FinalCheck(const RunCheckInput& input)
+  // With a `cutoff`, it checks the run as if the harness had been killed at that time.
+  explicit FinalCheck(const RunCheckInput& input, std::optional<std::chrono::nanoseconds> cutoff = std::nullopt)
       : input_(input),
+        cutoff_(cutoff),
         plan_(input.plan),
         history_(input.folder.history()),
         availability_({.name = check_name(CheckKind::availability), .event_check = [this] { return availability(); }}),
@@ -94,23 +97,12 @@ class FinalCheck {
   }
 
   CheckedRun run() && {
-    history_.events.for_all([this](const Event& event) { observe(event); });
-    out_.warnings = history_.events.warnings();
+    collect_findings();
     Results& results = out_.results;
-    results.plan = plan_.name;
-    results.target = input_.target.name;
-    results.folder = std::filesystem::weakly_canonical(input_.folder.path()).string();
-    tell_stages(stages_, out_.history, results);
-    results.exits = with_crash_lines(stages_.exits, input_.folder.path());
-    if (plan_.seed) results.seed = *plan_.seed;
-    out_.history.count_into(results);
-    for (const Obligation& obligation : obligations_of(plan_, input_.target, stages_)) evaluate(obligation);
-    results.coverage = coverage_of_run(coverage_.judged(), stages_.intent_or_default().checks_steps ? nullptr : &plan_,
-                                       input_.target, results.load_ended - results.load_began);
-    check_assertions();
-    check_raft();
     compare_with_online_check();  // before permit_data_loss() withdraws violations that both checks found
+    const std::vector<Finding> without_excuses = results.findings;
     permit_data_loss(stages_, results.findings);
+    for (const std::chrono::nanoseconds time : stages_.excuses_began) keep_failures_before(time, without_excuses);
     for (const Finding& finding : results.findings) results.verdict = checker::worse(results.verdict, finding.verdict);
     if (results.verdict != Verdict::invalid) {
       results.other_keys.clear();
@@ -119,17 +111,74 @@ class FinalCheck {
     Results as_recorded = results;
     as_recorded.exits = stages_.exits;  // fingerprints depend on the last lines in the history
     results.fingerprint = fingerprint_of(as_recorded, out_.history.faults(), anomalies_);
+    if (const Target& target = input_.target; target.checks_sanitizers)
+      add_sanitizer_finding(read_sanitizer_reports(input_.folder.path()),
+                            {target.log_alarms, target.log_alarm_patterns}, results);
     name_failing_groups(results, out_.history);
     results.suspects = find_suspects(results, out_.history, input_.folder, plan_.nodes);
     return std::move(out_);
   }
 
  private:
+  void collect_findings() {
+    events_.for_all([this](const Event& event) { observe(event); });
+    out_.warnings = events_.warnings();
+    Results& results = out_.results;
+    results.plan = plan_.name;
+    results.target = input_.target.name;
+    results.folder = std::filesystem::weakly_canonical(input_.folder.path()).string();
+    tell_stages(stages_, out_.history, results);
+    timing_ = log_timing_of(results, out_.history, input_.folder);
+    timing_.cutoff = cutoff_;
+    timing_.end = cutoff_.value_or(timing_.end);
+    results.exits = with_crash_lines(stages_.exits, input_.folder.path());
+    add_crashes_of_roles();
+    if (plan_.seed) results.seed = *plan_.seed;
+    out_.history.count_into(results);
+    for (const Obligation& obligation : obligations_of(plan_, input_.target, stages_)) evaluate(obligation);
+    results.coverage = coverage_of_run(coverage_.judged(), stages_.intent_or_default().checks_steps ? nullptr : &plan_,
+                                       input_.target, results.load_ended - results.load_began);
+    check_assertions();
+    check_raft();
+  }
+
+  void add_crashes_of_roles() {
+    for (const std::string& node : node_names(cluster_size(input_.target, 0))) {
+      if (!has_duty(input_.target, node, &Role::restarts_on_exit)) continue;
+      if (const auto crash = crash_of_restarted_role(input_.folder.path() / "nodes" / node, timing_)) {
+        stages_.exits.push_back(*crash);
+        out_.results.exits.push_back(*crash);
+      }
+    }
+  }
+
+  // A fault excuses only what follows it. Later operations may explain what looks like a violation in a prefix, so the
+  // whole run must fail the same check. The checks of the nodes' output are exempt, since they skip damaged nodes.
+  void keep_failures_before(std::chrono::nanoseconds time, const std::vector<Finding>& without_excuses) {
+    std::optional<FinalCheck> earlier;
+    for (std::size_t i = 0; i < without_excuses.size(); ++i) {
+      Finding& finding = out_.results.findings[i];
+      const CheckKind kind = checker::check_kind(finding.check);
+      const bool skips_damaged = kind == CheckKind::raft || kind == CheckKind::assertions ||
+                                 (kind == CheckKind::log_alarms && !finding.details.empty());
+      if (finding.verdict >= Verdict::unavailable ||
+          (!skips_damaged && without_excuses[i].verdict < Verdict::unavailable))
+        continue;
+      if (!earlier) earlier.emplace(input_, time).collect_findings();
+      const Results& before = earlier->out_.results;
+      const auto proven = std::ranges::find(before.findings, finding.check, &Finding::check);
+      if (proven == before.findings.end() || proven->verdict < Verdict::unavailable) continue;
+      finding = *proven;
+      if (earlier->anomalies_.contains(finding.check))
+        anomalies_[finding.check] = earlier->anomalies_.at(finding.check);
+      if (stages_.loss_permitted) out_.results.other_keys = before.other_keys;
+      if (stages_.loss_permitted || kind == CheckKind::raft) out_.results.broken_rule = before.broken_rule;
+    }
+  }
+
   bool is_enabled(CheckKind kind) const { return std::ranges::count(plan_.checks, kind, checker::check_kind) > 0; }
 
   std::unique_ptr<checker::EventCheck> availability() const {
-    if (!input_.target.roles.empty())
-      return std::make_unique<CheckOfLoad<checker::GroupAvailability>>(plan_.availability_within);
     return std::make_unique<CheckOfLoad<checker::AvailabilityCheck>>(
         checker::AvailabilityOptions{.nodes = group_.voters(), .within = plan_.availability_within});
   }
@@ -174,7 +223,7 @@ class FinalCheck {
     const CheckKind kind = checker::check_kind(check.spec().name);
     checker::LinearizableOptions options = options_from_now(plan_.check_time_limit);
     options.progress = input_.progress;
-    checker::CheckResult result = check.conclude(history_.events, options);
+    checker::CheckResult result = check.conclude(events_, options);
     Finding& finding = result.finding;
     // A light load may do too little for its check during a short script, which proves something all the same.
     if (kind == CheckKind::operations && finding.verdict == Verdict::not_exercised && exercise_.steps_wrote()) {
@@ -188,11 +237,15 @@ class FinalCheck {
     const bool names_key = finding.verdict == Verdict::invalid && finding.witness && finding.witness->key;
     if (!names_key || !check.spec().keys_are_independent || std::exchange(has_other_keys_, true)) return;
     out_.results.other_keys =
-        findings_of_other_keys(check.spec(), result, history_.events, options_from_now(std::chrono::seconds(5)));
+        findings_of_other_keys(check.spec(), result, events_, options_from_now(std::chrono::seconds(5)));
   }
 
   void check_assertions() {
-    const SdkAssertions assertions = read_sdk_assertions(input_.folder.path());
+    SdkAssertions assertions = read_sdk_assertions(input_.folder.path());
+    if (cutoff_)
+      std::erase_if(assertions.failures, [&](const FailedSdkAssertion& failure) {
+        return !stages_.failed_assertions.contains(failure.place);
+      });
     if (const auto result = check_sdk_assertions(assertions, stages_.damaged)) add_result(*result);
     add_sdk_coverage(assertions, out_.results.coverage);
   }
@@ -200,8 +253,8 @@ class FinalCheck {
   void check_raft() {
     if (!input_.target.raft_events) return;
     Results& results = out_.results;
-    RaftFinding raft = check_raft_events(input_.folder.path(), *input_.target.raft_events, stages_.damaged,
-                                         log_timing_of(results, out_.history, input_.folder), input_.target.roles);
+    RaftFinding raft = check_raft_events(input_.folder.path(), *input_.target.raft_events, stages_.damaged, timing_,
+                                         input_.target.roles, options_from_now(plan_.check_time_limit));
     if (raft.broken_rule) anomalies_[raft.finding.check] = raft.broken_rule->rule;
     results.findings.insert(raft.broken_rule ? results.findings.begin() : results.findings.end(), raft.finding);
     results.broken_rule = std::move(raft.broken_rule);
@@ -236,8 +289,9 @@ class FinalCheck {
       case CheckKind::availability:
         return conclude(availability_);
       case CheckKind::log_alarms:
-        return add_result(checker::guarded_result(
-            name, [&] { return checker::CheckResult{{check_logs(input_.target, input_.folder, stages_.damaged)}}; }));
+        return add_result(checker::guarded_result(name, [&] {
+          return checker::CheckResult{{check_logs(input_.target, input_.folder, stages_.damaged, timing_)}};
+        }));
       case CheckKind::exits:
         return add(check_exits(out_.results.exits));
       case CheckKind::growth:
@@ -252,10 +306,13 @@ class FinalCheck {
         return add(check_read_back(plan_, input_.target, stages_));
       case CheckKind::convergence:
         return add(check_convergence(plan_, stages_));
+      case CheckKind::final_write:
+        return add(check_final_write(plan_, stages_));
       case CheckKind::data_directory:
         return add(outside_files_.finding());
       case CheckKind::replies:
       case CheckKind::assertions:
+      case CheckKind::sanitizers:
       case CheckKind::online:
       case CheckKind::raft:
         assert(false);  // these do not depend on the plan, and are checked separately
@@ -271,9 +328,15 @@ class FinalCheck {
   }
 
   const RunCheckInput& input_;
+  const std::optional<std::chrono::nanoseconds> cutoff_;
   const Plan& plan_;
   nemesis::VotingGroup group_ = nemesis::VotingGroup::of_cluster(node_names(plan_.nodes));
   RunHistory history_;
+  const std::unique_ptr<checker::HistoryStream> prefix_ =
+      cutoff_ ? selected_events(history_.events, [this](const Event& event) { return event.time < *cutoff_; })
+              : nullptr;
+  checker::HistoryStream& events_ = prefix_ ? *prefix_ : history_.events;
+  LogTiming timing_;
   RunStages stages_;
   ExerciseCheck exercise_{plan_, stages_};
   std::vector<checker::Check> checks_;

@@ -22,6 +22,9 @@ constexpr std::uint64_t decisive_errors = 10, decisive_rejections = 100, decisiv
 void ExerciseCheck::observe(const checker::Event& event) {
   using enum checker::EventType;
   if (event.process == checker::nemesis_process) {
+    if (const std::string note = event.f == nemesis::NamedAction::name ? event.value.text_at("note") : "";
+        note.starts_with("started "))
+      actions_[event.value.field_or<std::int64_t>("id")] = event.f + note.substr(note.find(' '));
     if (event.f == "step") load_served_during_steps_ = load_served_;
     return;
   }
@@ -70,7 +73,7 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
   const RunIntent intent = stages_.intent_or_default();
   std::map<std::string, Attempts> kinds;
   for (const FaultSpan& fault : faults) {
-    Attempts& attempts = kinds[fault.kind];
+    Attempts& attempts = kinds[actions_.contains(fault.id) ? actions_.at(fault.id) : fault.kind];
     ++attempts.total;
     attempts.worked += fault.effect ? 1 : 0;
     attempts.last_problem = fault.note.empty() ? "" : fmt::format(" ({:.200})", fault.note);
@@ -87,7 +90,8 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
          intent.is_directed || attempts.total >= decisive_faults || 2 * effective <= std::ssize(kinds)});
   }
   std::vector<std::string> unreached = intent.fault_kinds;
-  std::erase_if(unreached, [&](const std::string& kind) { return kinds.contains(kind); });
+  std::erase_if(unreached,
+                [&](const std::string& kind) { return std::ranges::count(faults, kind, &FaultSpan::kind) > 0; });
   if (!unreached.empty())
     missing.push_back({fmt::format("the run ended without injecting {}", fmt::join(unreached, ", ")), false});
   return missing;

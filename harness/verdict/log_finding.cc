@@ -15,9 +15,16 @@ constexpr std::size_t most_alarms = 20;
 
 }  // namespace
 
-checker::Finding check_logs(const Target& target, const RunDirectory& folder, const nemesis::Nodes& damaged) {
+checker::Finding check_logs(const Target& target, const RunDirectory& folder, const nemesis::Nodes& damaged,
+                            const LogTiming& timing) {
   checker::Finding finding{.check = "log-alarms", .verdict = checker::Verdict::valid};
   std::vector<LogAlarm> alarms = scan_logs(folder.path(), target.log_alarms, most_alarms, target.log_alarm_patterns);
+  std::map<std::string, std::uint64_t> last_lines;  // by file
+  std::erase_if(alarms, [&](const LogAlarm& alarm) {
+    if (!last_lines.contains(alarm.file))
+      last_lines[alarm.file] = last_line_before_cutoff(folder.path() / alarm.file, timing);
+    return alarm.line > last_lines[alarm.file];
+  });
   for (LogAlarm& alarm : alarms) {
     const auto said = [&](const std::string& refusal) { return alarm.text.find(refusal) != std::string::npos; };
     const bool refuses = damaged.contains(alarm.node) && std::ranges::any_of(target.refusals, said);

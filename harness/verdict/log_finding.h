@@ -4,6 +4,7 @@
 
 #include "checker/verdict.h"
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/logs/timed_log.h"
 #include "harness/spec/target/target.h"
 #include "nemesis/plan/selector.h"
 
@@ -11,6 +12,7 @@ namespace ordeal::harness {
 
 // `damaged`: nodes whose files the nemesis had damaged. What such a node writes about the damage is no alarm, if the
 // target's file describes it.
-checker::Finding check_logs(const Target& target, const RunDirectory& folder, const nemesis::Nodes& damaged);
+checker::Finding check_logs(const Target& target, const RunDirectory& folder, const nemesis::Nodes& damaged,
+                            const LogTiming& timing);
 
 }  // namespace ordeal::harness

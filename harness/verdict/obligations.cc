@@ -61,6 +61,7 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
   require(exercised, {intent.min_operations == 0 ? unrecorded : ""});
   require(CheckKind::read_back, {unrecorded, decided});
   require(convergence, {unrecorded, decided, unlisted(liveness)});
+  if (intent.has_final_write) require(final_write, {decided, unlisted(liveness)});
   require(data_directory, {});
   return obligations;
 }
@@ -104,6 +105,20 @@ Finding check_read_back(const Plan& plan, const Target& target, const RunStages&
     finding.not_checked.push_back(counted(reads.streams_behind, "watch stream") +
                                   " could not be resumed up to the last change");
   return finding;
+}
+
+Finding check_final_write(const Plan& plan, const RunStages& stages) {
+  const std::string name = check_name(CheckKind::final_write);
+  if (!stages.final_writes) return {name, Verdict::unknown, "the run ended before the final write"};
+  const auto& [accepted, failure, excuse, not_checked] = *stages.final_writes;
+  if (!failure.empty() && !excuse.empty())
+    return {name, Verdict::not_exercised, fmt::format("{}; this proves nothing: {}", failure, excuse)};
+  if (!failure.empty()) return excuse_slow_recovery(plan, stages, {name, Verdict::unavailable, failure});
+  if (accepted == 0) return checker::skipped_finding(name, fmt::to_string(fmt::join(not_checked, "; ")));
+  return {.check = name,
+          .summary = fmt::format("{} accepted a write after healing",
+                                 accepted > 1 ? "each of " + counted(accepted, "group") : "the cluster"),
+          .not_checked = not_checked};
 }
 
 Finding check_convergence(const Plan& plan, const RunStages& stages) {

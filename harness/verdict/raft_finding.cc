@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "checker/pipeline/check.h"
 #include "checker/pipeline/check_kind.h"
 #include "checker/raft/raft_check.h"
 #include "harness/record/logs/log_marks.h"
@@ -39,6 +40,10 @@ class RaftLogReader {
     for (std::size_t& seen = marks_seen_[group]; seen < marks_.size(); ++seen) marks_[seen](check);
     return check;
   }
+
+  void skip_events() { marks_.emplace_back(&checker::RaftCheck::gap); }
+
+  void skip_rest() { marks_.emplace_back(&checker::RaftCheck::restart); }  // which may include a crash
 
   void finish() {
     check_of(default_group_);
@@ -75,13 +80,14 @@ class RaftLogReader {
     }
     if (!has_server_) return;
     was_trimmed_ |= mark.starts_with("dropped ");
-    if (was_cut || mark.starts_with("dropped ")) marks_.emplace_back(&checker::RaftCheck::gap);
+    if (was_cut || mark.starts_with("dropped ")) skip_events();
     if (mark.starts_with(starting_mark)) marks_.emplace_back(&checker::RaftCheck::restart);
   }
 
   void accept(const RaftLine& line) {
     if (line.error.empty()) return check_of(line.group.empty() ? default_group_ : line.group).observe(line.event);
     if (!malformed_) malformed_ = line;
+    skip_events();
   }
 
   RaftLineParser parser_;
@@ -106,18 +112,11 @@ class RaftEventLogs {
       nodes_.insert(node.path().filename());
   }
 
-  RaftFinding check(const nemesis::Nodes& damaged) && {
+  RaftFinding check(const nemesis::Nodes& damaged, const checker::LinearizableOptions& limits) && {
     RaftChecks checks;
     for (const std::string& node : nodes_) {
-      RaftLogReader reader(spec_, node, damaged.contains(node), voting_role(node), checks);
-      for_each_log_line(run_ / log_of(node), [&](std::string_view line) { reader.read(line); });
-      reader.finish();
-      if (const std::optional<RaftLine>& line = reader.first_malformed()) {
-        return conclude(checker::Verdict::unknown, fmt::format("{}:{}: malformed Raft event: {}", log_of(node),
-                                                               line->event.line, elided(printable(line->error), 200)));
-      }
-      if (reader.was_trimmed())
-        finding_.not_checked.push_back(log_of(node) + " exceeded its size limit, so some events were dropped");
+      if (!has_reached_limit_)
+        read(node, RaftLogReader(spec_, node, damaged.contains(node), voting_role(node), checks), limits);
     }
     std::vector<std::string_view> rules;
     std::uint64_t count = 0;
@@ -129,6 +128,7 @@ class RaftEventLogs {
         if (std::ranges::count(rules, rule_name(rule)) == 0) rules.push_back(rule_name(rule));
       }
     }
+    if (!incomplete_.empty()) return conclude(checker::Verdict::unknown, incomplete_);
     const std::string events = counted(count, "event");
     if (!rules.empty())
       return conclude(checker::Verdict::valid, fmt::format("{} agree with {}", events, fmt::join(rules, ", ")));
@@ -138,6 +138,25 @@ class RaftEventLogs {
   }
 
  private:
+  void read(const std::string& node, RaftLogReader&& reader, const checker::LinearizableOptions& limits) {
+    constexpr std::uint64_t limit_interval = 1024;  // lines
+    const std::uint64_t end = last_line_before_cutoff(run_ / log_of(node), timing_);
+    for_each_log_line(run_ / log_of(node), [&](std::string_view line) {
+      if (has_reached_limit_ || reader.lines() == end) return;
+      reader.read(line);
+      const std::string_view limit = reader.lines() % limit_interval == 0 ? reached_limit(limits) : "";
+      has_reached_limit_ = !limit.empty();
+      if (has_reached_limit_) incomplete_ = fmt::format("{} at {}:{}", limit, log_of(node), reader.lines());
+    });
+    if (reader.has_server() && (has_reached_limit_ || timing_.cutoff)) reader.skip_rest();
+    reader.finish();
+    if (const std::optional<RaftLine>& line = reader.first_malformed(); line && incomplete_.empty())
+      incomplete_ = fmt::format("{}:{}: malformed Raft event: {}", log_of(node), line->event.line,
+                                elided(printable(line->error), 200));
+    if (reader.was_trimmed())
+      finding_.not_checked.push_back(log_of(node) + " exceeded its size limit, so some events were dropped");
+  }
+
   std::string log_of(const std::string& node) const { return fmt::format("nodes/{}/{}.log", node, spec_.log); }
 
   std::string voting_role(const std::string& node) const {
@@ -184,7 +203,8 @@ class RaftEventLogs {
       shown.push_back({.time = broken.time, .node = node, .number = line.number});
     }
     std::ranges::stable_sort(shown, {}, [](const LogLine& line) { return std::pair(line.node, line.number); });
-    add_logs(group, shown, broken);
+    if (!has_reached_limit_) add_logs(group, shown, broken);
+    if (!incomplete_.empty()) finding_.not_checked.push_back(incomplete_);
     for (std::size_t i = 1; i < violations.size(); ++i) finding_.details.push_back("also " + sentence(violations[i]));
     return {conclude(checker::Verdict::invalid,
                      (group.empty() ? "" : fmt::format("in group {}, ", printable(group, 100))) + sentence(first))
@@ -229,14 +249,17 @@ class RaftEventLogs {
   const LogTiming& timing_;
   const std::vector<Role>& roles_;
   std::set<std::string> nodes_;
+  std::string incomplete_;  // why some events were not checked
+  bool has_reached_limit_ = false;
   checker::Finding finding_{.check = check_name(checker::CheckKind::raft)};
 };
 
 }  // namespace
 
 RaftFinding check_raft_events(const std::filesystem::path& run, const RaftEventsSpec& spec,
-                              const nemesis::Nodes& damaged, const LogTiming& timing, const std::vector<Role>& roles) {
-  return RaftEventLogs(run, spec, timing, roles).check(damaged);
+                              const nemesis::Nodes& damaged, const LogTiming& timing, const std::vector<Role>& roles,
+                              const checker::LinearizableOptions& limits) {
+  return RaftEventLogs(run, spec, timing, roles).check(damaged, limits);
 }
 
 }  // namespace ordeal::harness

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <optional>
 
+#include "checker/linearizable.h"
 #include "checker/verdict.h"
 #include "harness/record/logs/timed_log.h"
 #include "harness/record/results/results.h"
@@ -19,9 +20,9 @@ struct RaftFinding {
   std::optional<BrokenRule> broken_rule{};
 };
 
-// `damaged` are the nodes whose files were corrupted.
+// `damaged` are the nodes whose files were corrupted. A violation stands despite malformed events and limits.
 RaftFinding check_raft_events(const std::filesystem::path& run, const RaftEventsSpec& spec,
                               const nemesis::Nodes& damaged, const LogTiming& timing,
-                              const std::vector<Role>& roles = {});
+                              const std::vector<Role>& roles = {}, const checker::LinearizableOptions& limits = {});
 
 }  // namespace ordeal::harness

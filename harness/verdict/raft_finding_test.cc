@@ -1,8 +1,10 @@
 #include "harness/verdict/raft_finding.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <re2/re2.h>
+#include <boost/json.hpp>
 
 #include <map>
 #include <random>
@@ -136,6 +138,26 @@ TEST(RaftEvents, NameTheBrokenRuleAndPassOnItsCorrectTwins) {
        {"index=3 hash=1", "index=4 hash=2"}},
       {"commit 5@1|snapshot {}", "4@2", "state machine safety", {"4@1", "6@2"}},
       {"append 1@1 count=3; apply 2@1; truncate index={}", "2", "truncation rule", {"3"}},
+      {"append 1@1 count=3; apply index={}; truncate index=2", "3", "truncation rule", {"1"}},
+      {"new; leader term=2|new; vote term=3 for=2|new; vote {}",
+       "term=3 for=2",
+       "election safety",
+       {"term=1 for=1", "term=3 for=2 synced=false; restart; "}},
+      {"append 1@1 hash=7 synced=false; {}restart; |append 1@1 hash=8 synced=false",
+       "commit 1@1; ",
+       "log matching",
+       {""}},
+      {"append 1@1 count=9; commit {}; restart; start term=1 last=9@1; snapshot 5@1; restart; start term=1 last=5@1",
+       "9@1",
+       "persistent state",
+       {"5@1"}},
+      {"leader term=5; commit 1@5 leader_term=5; restart; start term={}", "0", "persistent state", {"5"}},
+      {"{}start term=2 for=0; vote term=2 for=1", "configuration voters=[0,1]; ", "one vote per term", {""}},
+      {"vote term=2 for=1; restart; start term={} for=0", "2", "one vote per term", {"3"}},
+      {"vote term=3 for=11 id=12; start term=0 id={}", "12", "persistent state", {"14"}},
+      {"vote term=2 for={}; restart; start term=2 for=null", "1", "persistent state", {"0"}},
+      {"vote term=2 for=1 id=1; vote term=2 for=2 id={}", "\"n1\"", "one vote per term", {"2"}},
+      {"append 1@1 hash=7 synced=false; {}|append 1@1 hash=8", "dropped; ", "log matching", {"dropped; restart; "}},
       {"commit {}|append 1@2; truncate index=1", "1@2 leader_term=2", "truncation rule", {"2@4 leader_term=4", "1@2"}},
   };
   for (const auto& one : cases) {
@@ -232,6 +254,100 @@ TEST(RaftFinding, EachGroupHasItsOwnLeaders) {
   };
   EXPECT_EQ(check_outputs({leader_of(1), leader_of(2)}).finding.verdict, checker::Verdict::valid);
   EXPECT_THAT(check_outputs({leader_of(1) + leader_of(2), leader_of(2)}).finding.summary, HasSubstr("in group 2, "));
+}
+
+TEST(RaftEvents, AreFoundAmongOtherTextWithTheirKeysInAnyOrder) {
+  const std::string leader = as_output("leader term=2");
+  for (const std::string line :
+       {R"({"at":{"ms":1},"term":2,"raft" : "leader"})", R"(INFO {"term":2,"raft":"leader"} done)"})
+    EXPECT_TRUE(check_outputs({leader, line + "\n"}).broken_rule) << line;
+  for (const std::string line : {R"(INFO loaded {"raft":{"heartbeat":50}})",
+                                 R"({"level":"info","raft":"follower","term":2})", R"({"logger":"raft","term":2})"})
+    EXPECT_EQ(check_outputs({line + "\n" + leader}).finding.verdict, checker::Verdict::valid) << line;
+}
+
+TEST(RaftEvents, StopAtALimitAndKeepWhatTheyHaveProven) {
+  for (const auto& [second, verdict] :
+       {std::pair(1, checker::Verdict::unknown), std::pair(2, checker::Verdict::invalid)}) {
+    const TemporaryDirectory run;
+    std::string log = as_output(fmt::format("replaced; vote term=1 for=1; vote term=1 for={}", second));
+    log.append(2000, '\n');
+    create_directories(run.path() / "nodes/n1");
+    write_file(run.path() / "nodes/n1/stdout.log", log);
+    EXPECT_EQ(check_raft_events(run.path(), {}, {}, {}, {}, {.memory_limit = 1, .memory_in_use = [] { return 2U; }})
+                  .finding.verdict,
+              verdict);
+  }
+}
+
+using ReportedEvent = std::pair<std::size_t, boost::json::object>;  // with its server
+
+// The reference compares every pair of events.
+bool has_conflicting_events(const std::vector<ReportedEvent>& events) {
+  for (auto one = events.begin(); one != events.end(); ++one) {
+    for (auto other = events.begin(); other != one; ++other) {
+      const boost::json::object &later = one->second, &earlier = other->second;
+      const auto are = [&](const char* first, const char* second) {
+        return earlier.at("raft") == first && later.at("raft") == second;
+      };
+      const auto agree_in = [&](const char* field) { return earlier.at(field) == later.at(field); };
+      const bool is_one_server = one->first == other->first;
+      if (are("leader", "leader") && !is_one_server && agree_in("term")) return true;
+      if (are("vote", "vote") && is_one_server && agree_in("term") && !agree_in("for")) return true;
+      if (are("commit", "commit") && agree_in("index") && !agree_in("term")) return true;
+      if (are("vote", "start") && is_one_server && later.at("term").as_int64() < earlier.at("term").as_int64())
+        return true;
+    }
+  }
+  return false;
+}
+
+void plant_conflict(std::vector<ReportedEvent>& events, std::mt19937& random) {
+  const char* kind = std::array{"leader", "vote", "commit"}[random() % 3];
+  std::vector<std::ptrdiff_t> places;
+  for (auto event = events.begin(); event != events.end(); ++event) {
+    if (event->second.at("raft") == kind) places.push_back(event - events.begin());
+  }
+  if (places.empty()) return;
+  const auto place = events.begin() + places[random() % places.size()];
+  auto [server, copy] = *place;
+  if (copy.at("raft") == "leader") server = server == 0 ? 1 : 0;
+  if (copy.at("raft") == "commit") copy["term"].as_int64() += 1;
+  if (copy.at("raft") == "vote") copy["for"] = 99;
+  if (copy.at("raft") == "vote" && random() % 2 == 0) copy = {{"raft", "start"}, {"term", copy["term"].as_int64() - 1}};
+  events.insert(place + 1, {server, copy});
+}
+
+TEST(RaftEvents, AgreeWithTheReferenceOnAPlantedViolationHoweverTheyArePrinted) {
+  const char* seeds = std::getenv("ORDEAL_RAFT_SEEDS");
+  int violations = 0;
+  for (unsigned seed = 1; seed <= (seeds != nullptr ? std::stoul(seeds) : 30); ++seed) {
+    std::mt19937 random(seed);
+    std::vector<std::string> outputs = simulated_outputs(2 * seed + 1);
+    std::vector<ReportedEvent> events;
+    for (std::size_t server = 0; server < outputs.size(); ++server) {
+      std::istringstream lines(std::exchange(outputs[server], ""));
+      std::string line;
+      for (int count = 0; count < 200 && std::getline(lines, line); ++count) {
+        if (line.starts_with('{')) events.emplace_back(server, boost::json::parse(line).as_object());
+      }
+    }
+    if (seed % 3 > 0) plant_conflict(events, random);
+    outputs.emplace_back();  // for a second leader in a cluster of one
+    for (const auto& [server, event] : events) {
+      std::vector<std::string> fields;
+      for (const auto& field : event)
+        fields.push_back(fmt::format(R"("{}": {})", field.key_c_str(), serialize(field.value())));
+      std::ranges::shuffle(fields, random);
+      if (seed % 2 == 0 && random() % 100 == 0) outputs[server] += "{\"raft\":\"teINFO\n";
+      outputs[server] += fmt::format("{}{{{}}}\n", random() % 2 == 0 ? "INFO " : "", fmt::join(fields, ", "));
+    }
+    const RaftFinding found = check_outputs(outputs);
+    EXPECT_EQ(found.broken_rule.has_value(), has_conflicting_events(events))
+        << "seed " << seed << ": " << found.finding.summary;
+    violations += found.broken_rule ? 1 : 0;
+  }
+  EXPECT_GT(violations, 0);
 }
 
 }  // namespace

@@ -68,6 +68,8 @@ void RunStages::observe(const Event& event) {
   if (auto recovery = recovery_of(event)) recoveries.push_back(std::move(*recovery));
   if (auto declared = intent_of(event)) intent = std::move(declared);
   if (auto reads = read_back_of(event)) read_back = std::move(reads);
+  if (event.f == failed_assertion_event) failed_assertions.insert(event.value.text_at("place"));
+  if (auto writes = final_writes_of(event)) final_writes = std::move(writes);
   if (auto member = member_progress_of(event)) members.push_back(std::move(*member));
   if (auto exit = exit_of(event)) {
     exits.push_back(std::move(*exit));
@@ -83,6 +85,8 @@ void RunStages::observe(const Event& event) {
     steps.push_back(std::move(*step));
   }
   if (auto files = damaged_files_of(event)) {
+    if (!loss_permitted && (files->majority || files->wiped || !std::ranges::includes(damaged, files->nodes)))
+      excuses_began.insert(event.time);
     damaged.insert(files->nodes.begin(), files->nodes.end());
     if ((files->majority || files->wiped) && !loss_permitted) loss_permitted = std::move(*files);
   }
@@ -92,6 +96,7 @@ void RunStages::excuse_signalled_nodes() {
   for (NodeExit& exit : exits) {
     if (exit.expected || !interrupted || !was_signalled(exit, *interrupted)) continue;
     exit.expected = nodes_were_signalled = true;
+    if (!loss_permitted) excuses_began.insert(*interrupted - std::chrono::seconds(1));
   }
 }
 

@@ -48,6 +48,8 @@ class RunStages {
   bool failed_early = false;  // see stage::failed
   std::optional<ReadBack> read_back;
   std::vector<MemberProgress> members;
+  std::optional<FinalWrites> final_writes;
+  std::set<std::string> failed_assertions;  // the places of those that were seen during the run
   std::vector<NodeExit> exits;
   std::optional<SeenViolation> seen_online;  // the first violation that the online check saw
   std::vector<FrozenNode> frozen;
@@ -55,6 +57,7 @@ class RunStages {
   nemesis::Nodes damaged;           // nodes whose files the nemesis had damaged
   // From this moment on the target may lose data, because a majority held damaged files, or a node was wiped.
   std::optional<DamagedFiles> loss_permitted;
+  std::set<std::chrono::nanoseconds> excuses_began;  // when `damaged` grew, loss was permitted, or nodes were signalled
 
  private:
   void excuse_signalled_nodes();
@@ -75,7 +78,7 @@ std::optional<checker::Finding> check_agreement(const std::optional<SeenViolatio
 checker::Finding check_steps(const Plan& plan, const RunStages& stages);
 // From the moment on at which the target may lose data, an invalid or unavailable result proves nothing and becomes
 // unknown. So does what was found only after a signal had ended the nodes along with the run. What the finding said is
-// kept in its details.
+// kept in its details. The caller restores what was proven earlier.
 void permit_data_loss(const RunStages& stages, std::vector<checker::Finding>& findings);
 checker::Finding check_exits(const std::vector<NodeExit>& exits);
 

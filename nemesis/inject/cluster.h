@@ -72,6 +72,7 @@ class Cluster {
   virtual Nodes running() const;
 
   virtual RunningProgram program(const Node& /*node*/, const std::string& /*name*/) const { return {}; }
+  virtual void expect_kill(const Node& /*node*/, const std::vector<pid_t>& /*processes*/) {}  // of one of its programs
   // Tells that a program was killed that starts again without a new start of the node.
   virtual void program_ended(const Node& /*node*/) {}
 

@@ -206,7 +206,13 @@ std::optional<Outcome> relay_to_harness(Machine& machine, Thread& thread) {
 std::optional<Outcome> intercept_disk_call(Machine& machine, Thread& thread) {
   OpenCall& call = *thread.call;
   if (!call.has_waited) call.syncs = waits_for_disk(thread);
-  if (!call.syncs) return relay_to_harness(machine, thread);
+  if (!call.syncs) {
+    const std::optional<Outcome> outcome = relay_to_harness(machine, thread);
+    if (outcome || (thread.process.is_harness && thread.number() != SYS_execve)) return outcome;
+    if (const auto opened = nemesis::opened_file_of(thread.id, as_seccomp_data(thread)))
+      machine.options.before_open(*opened);
+    return std::nullopt;
+  }
   constexpr Latency until_durable{150us, 1500us, 15ms, 100};
   const Time until_return = std::ranges::count(sync_calls, thread.number()) > 0 ? 300us : 0us;
   if (!call.has_waited) call.deadline = machine.now() + thread.random.duration(until_durable);

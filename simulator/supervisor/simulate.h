@@ -11,6 +11,7 @@
 #include <stdexcept>
 #include <string>
 
+#include "nemesis/inject/disk/call_paths.h"
 #include "simulator/model/trace_event.h"
 
 namespace ordeal::simulator {
@@ -38,7 +39,8 @@ struct Options {
 
   // These are called in the calling process, and must not read a clock.
   std::function<void(const TraceEvent&)> trace = [](const TraceEvent&) {};
-  std::function<void(bool was_disturbed)> finish = [](bool) {};  // at guest::Finish
+  std::function<void(bool was_disturbed)> finish = [](bool) {};                      // at guest::Finish
+  std::function<void(const nemesis::OpenedFile&)> before_open = [](const auto&) {};  // not for the function itself
   // A process of the host has failed soon after the simulator denied it these calls or files.
   std::function<void(std::uint16_t host, const std::string& what)> refused = [](std::uint16_t, const std::string&) {};
 };

@@ -23,7 +23,7 @@ class SelectedStream final : public DerivedStream {
 
 }  // namespace
 
-std::span<const CompactEvent> DerivedStream::next() {
+std::span<const CompactEvent> FullEventStream::next() {
   constexpr std::size_t batch = 1024;
   batch_.clear();
   while (batch_.size() < batch) {

@@ -11,8 +11,20 @@
 
 namespace ordeal::checker {
 
+// Makes its compact events from those of next_in_full().
+class FullEventStream : public HistoryStream {
+ public:
+  const Vocabulary& vocabulary() const override { return vocabulary_; }
+  Vocabulary& vocabulary() override { return vocabulary_; }
+  std::span<const CompactEvent> next() override;
+
+ private:
+  Vocabulary vocabulary_;
+  std::vector<CompactEvent> batch_;
+};
+
 // Subclasses implement next_in_full() by reading from the source's next_in_full().
-class DerivedStream : public HistoryStream {
+class DerivedStream : public FullEventStream {
  public:
   // `source` must outlive this stream.
   explicit DerivedStream(HistoryStream& source) : source_(source) { source_.rewind_in_full(); }
@@ -21,15 +33,10 @@ class DerivedStream : public HistoryStream {
   bool nil_reads_say_nothing() const override { return source_.nil_reads_say_nothing(); }
   const HistoryNotes& notes() const override { return source_.notes(); }
   std::vector<std::string> warnings() const override { return source_.warnings(); }
-  const Vocabulary& vocabulary() const override { return vocabulary_; }
-  Vocabulary& vocabulary() override { return vocabulary_; }
   void rewind() override { source_.rewind_in_full(); }
-  std::span<const CompactEvent> next() override;
 
  private:
   HistoryStream& source_;
-  Vocabulary vocabulary_;
-  std::vector<CompactEvent> batch_;
 };
 
 // The events of `source` for which `wanted` holds. They keep their indices.

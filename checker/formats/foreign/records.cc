@@ -218,6 +218,27 @@ bool names_columns(std::vector<std::string> cells) {
          });
 }
 
+// For a line with an odd number of quotes. A quote within a plain cell, as in 3.5" disk, opens nothing.
+bool ends_in_quoted_cell(std::string_view line) {
+  std::size_t quote = line.rfind('"');
+  while (quote > 1 && line[quote - 1] == '"') quote = line.rfind('"', quote - 2);
+  return quote == 0 || std::string_view(",;\t|").find(line[quote - 1]) != std::string_view::npos;
+}
+
+// Joins the lines of each row that has a line break in a quoted cell. Empty lines in their place keep the numbering.
+std::vector<std::string_view> rows_of(std::vector<std::string_view> lines) {
+  const auto has_odd_quotes = [](std::string_view line) { return std::ranges::count(line, '"') % 2 == 1; };
+  for (auto first = lines.begin(); (first = std::find_if(first, lines.end(), has_odd_quotes)) != lines.end(); ++first) {
+    if (!ends_in_quoted_cell(*first)) continue;
+    const auto last = std::find_if(first + 1, lines.end(), has_odd_quotes);
+    if (last == lines.end()) break;
+    *first = {first->data(), last->data() + last->size()};
+    std::fill(first + 1, last + 1, std::string_view());
+  }
+  while (!lines.empty() && lines.back().empty()) lines.pop_back();
+  return lines;
+}
+
 // `may_be_cut`: the last line has no end.
 Records read_table(const std::vector<std::string_view>& lines, const std::string& file_name, bool may_be_cut,
                    ReadMemory memory) {
@@ -226,7 +247,7 @@ Records read_table(const std::vector<std::string_view>& lines, const std::string
   char separator = '\0';
   std::ptrdiff_t most = 1;
   for (const char one : {',', ';', '\t', '|'}) {
-    const auto count = std::count(lines.back().begin(), lines.back().end(), one);
+    const auto count = std::ssize(cells_of(lines.back(), one)) - 1;
     if (count > most) separator = one, most = count;
   }
   if (separator == '\0') return {};
@@ -281,8 +302,9 @@ Records records_in(std::string_view text, const std::string& file_name, ReadMemo
   }
   const std::vector<std::string_view> lines = lines_of(text);
   Records records = read_lines(lines, file_name, memory);
-  return records.format.empty() ? read_table(lines, file_name, !text.ends_with('\n') && !text.ends_with('\r'), memory)
-                                : records;
+  return records.format.empty()
+             ? read_table(rows_of(lines), file_name, !text.ends_with('\n') && !text.ends_with('\r'), memory)
+             : records;
 }
 
 }  // namespace ordeal::checker

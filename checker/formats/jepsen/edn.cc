@@ -2,12 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
+#include "checker/formats/derived/derived_stream.h"
 #include "checker/formats/event_fields.h"
 #include "checker/formats/jepsen/edn_forms.h"
+#include "checker/formats/jepsen/maelstrom_errors.h"
 #include "checker/formats/json/json_lines.h"
+#include "checker/formats/piece_reader.h"
 #include "checker/formats/text/cut_text.h"
+#include "checker/formats/text/text_format.h"
 #include "checker/formats/unnamed_processes.h"
 
 namespace ordeal::checker {
@@ -38,38 +43,135 @@ Event parse_event(Cursor& cursor, std::uint64_t index) {
   return event;
 }
 
+// Parses one event at a time. An event that crosses the end of a piece is parsed again with the next piece.
+class EdnParser {
+ public:
+  EdnParser(ByteSource& bytes, const std::string& file_name, ReadMemory memory)
+      : pieces_(bytes), file_name_(file_name), memory_(memory) {
+    pieces_.rewind();
+    read_more();
+    if (pieces_.available().starts_with(byte_order_mark)) pieces_.consume(byte_order_mark.size());
+  }
+
+  std::optional<Event> next() {
+    for (;; read_more()) {
+      Cursor cursor(pieces_.available(), file_name_, lines_, memory_);
+      cursor.jump(at_);
+      try {
+        std::optional<Event> event = parse_next(cursor);
+        if (event) at_ = cursor.at(), ++events_;
+        if (event || has_all_) return event;
+      } catch (const FormatError&) {
+        if (has_all_ || cursor.at() + largest_item < cursor.text().size()) throw;
+      }
+    }
+  }
+
+  const std::vector<std::string>& warnings() const { return warnings_; }  // valid after the last event
+
+ private:
+  // Keeps the beginning of a short line, so that an error has its true column.
+  void read_more() {
+    const std::string_view parsed = pieces_.available().substr(0, at_);
+    const std::size_t column = at_ - (parsed.rfind('\n') + 1);
+    lines_ += static_cast<std::size_t>(std::ranges::count(parsed, '\n'));
+    at_ = column < mebibyte ? column : 0;
+    pieces_.consume(parsed.size() - at_);
+    const std::size_t kept = pieces_.available().size();
+    if (kept > memory_.bytes() / 2) reject_for_memory(file_name_, "file", memory_);
+    while (!has_all_ && pieces_.available().size() <= 2 * kept + judged_bytes) has_all_ = !pieces_.more();
+  }
+
+  std::optional<Event> parse_next(Cursor& cursor) {
+    warnings_.clear();
+    skip_edn(cursor);
+    if (events_ == 0) close_ = cursor.take_if('[') ? ']' : cursor.take_if('(') ? ')' : '\0';
+    skip_edn(cursor);
+    if (close_ != '\0' && cursor.take_if(close_)) {
+      skip_edn(cursor);
+      if (!cursor.at_end()) cursor.fail(fmt::format("nothing after the history's '{}'", close_));
+    } else if (const std::size_t event_at = cursor.at(); !cursor.at_end()) {
+      try {
+        return parse_event(cursor, events_);
+      } catch (const FormatError& error) {
+        if (!has_all_ || !is_cut_edn(cursor.text().substr(event_at))) throw;
+        warnings_.push_back(cut_line_warning(error, cursor.line(), events_));
+      }
+    } else if (close_ != '\0') {
+      warnings_.push_back(
+          fmt::format("{}: the file is truncated (events read before the cut: {}): '{}' is never closed", file_name_,
+                      events_, close_ == ']' ? '[' : '('));
+    }
+    return std::nullopt;
+  }
+
+  PieceReader pieces_;
+  const std::string& file_name_;
+  const ReadMemory memory_;
+  std::size_t at_ = 0, lines_ = 0, events_ = 0;
+  char close_ = '\0';
+  bool has_all_ = false;
+  std::vector<std::string> warnings_;
+};
+
+// Parses the file again for each pass.
+class EdnStream final : public FullEventStream {
+ public:
+  EdnStream(ByteSource& bytes, std::string file_name, ReadMemory memory)
+      : bytes_(bytes), file_name_(std::move(file_name)), memory_(memory) {}
+
+  // The first pass. False: the events need each other to be understood.
+  bool scan() {
+    bool has_calls = false;
+    rewind();
+    while (const std::optional<Event> event = next_in_full()) {
+      if (event->process == unnamed_process) return false;
+      has_calls |= event->type == EventType::invoke && event->process != nemesis_process;
+      counted_.observe(*event);
+    }
+    file_.warnings = parser_->warnings();
+    rewind();
+    return has_calls;
+  }
+
+  const std::string& format() const override { return file_.format; }
+  bool nil_reads_say_nothing() const override { return true; }
+  const HistoryNotes& notes() const override { return file_.notes; }
+  std::vector<std::string> warnings() const override { return file_.warnings; }
+  void rewind() override { parser_.emplace(bytes_, file_name_, memory_); }
+
+  std::optional<Event> next_in_full() override {
+    std::optional<Event> event = parser_->next();
+    if (event && interpret_maelstrom_error(*event)) file_.notes.starts_empty = true;
+    return event;
+  }
+
+ private:
+  HistoryStatistics read_statistics() override { return counted_; }
+
+  ByteSource& bytes_;
+  const std::string file_name_;
+  const ReadMemory memory_;
+  HistoryFile file_{.events = {}, .format = "EDN"};
+  HistoryStatistics counted_;
+  std::optional<EdnParser> parser_;
+};
+
 }  // namespace
 
 HistoryFile read_edn(std::string_view text, const std::string& file_name, ReadMemory memory) {
   HistoryFile file{.events = {}, .format = "EDN", .nil_reads_say_nothing = true};
-  Cursor cursor(text, file_name, 0, memory);
-  skip_edn(cursor);
-  const std::size_t begin = cursor.at();
-  const char close = cursor.take_if('[') ? ']' : cursor.take_if('(') ? ')' : '\0';
-  while (true) {
-    skip_edn(cursor);
-    if (close != '\0' && cursor.take_if(close)) break;
-    if (cursor.at_end()) {
-      if (close == '\0') break;
-      file.warnings.push_back(
-          fmt::format("{}: the file is truncated (events read before the cut: {}): '{}' is never closed", file_name,
-                      file.events.size(), text[begin]));
-      break;
-    }
-    const std::size_t event_at = cursor.at();
-    try {
-      file.events.push_back(parse_event(cursor, file.events.size()));
-    } catch (const FormatError& error) {
-      if (!is_cut_edn(text.substr(event_at))) throw;
-      file.warnings.push_back(cut_line_warning(error, cursor.line(), file.events.size()));
-      cursor.jump(text.size());
-      break;
-    }
-  }
+  TextBytes bytes(text);
+  EdnParser parser(bytes, file_name, memory);
+  while (std::optional<Event> event = parser.next()) file.events.push_back(std::move(*event));
+  file.warnings = parser.warnings();
   name_processes(file.events, file_name);
-  skip_edn(cursor);
-  if (!cursor.at_end()) cursor.fail(fmt::format("nothing after the history's '{}'", close));
   return file;
+}
+
+std::unique_ptr<HistoryStream> stream_edn(ByteSource& bytes, const std::string& file_name, ReadMemory memory) {
+  auto stream = std::make_unique<EdnStream>(bytes, file_name, memory);
+  return stream->scan() ? std::move(stream) : nullptr;
 }
 
 }  // namespace ordeal::checker

@@ -8,10 +8,13 @@
 #include <string>
 #include <string_view>
 
-#include "checker/formats/history_reader.h"
+#include "checker/formats/history_stream.h"
 
 namespace ordeal::checker {
 
 HistoryFile read_edn(std::string_view text, const std::string& file_name, ReadMemory memory);
+
+// Holds no events in memory. `bytes` must outlive the result. nullptr: the history lacks processes or invocations.
+std::unique_ptr<HistoryStream> stream_edn(ByteSource& bytes, const std::string& file_name, ReadMemory memory);
 
 }  // namespace ordeal::checker

@@ -11,6 +11,13 @@ std::string_view maelstrom_error_name(std::string_view error) {
   return error.substr(0, error.find_first_of("\" ]"));
 }
 
+// For [old new] or [key [old new]].
+bool expects_a_value(const Value& cas) {
+  const List* pair = cas.get_if<List>();
+  if (pair == nullptr || pair->size() != 2 || pair->front().is_nil()) return false;
+  return pair->back().get_if<List>() == nullptr || expects_a_value(pair->back());
+}
+
 }  // namespace
 
 bool interpret_maelstrom_error(Event& event) {
@@ -20,6 +27,7 @@ bool interpret_maelstrom_error(Event& event) {
     event.type = EventType::ok;
     event.error.clear();
   }
+  if (event.f == "cas" && is_missing && expects_a_value(event.value)) event.error = "mismatch";
   return is_missing;
 }
 

@@ -1,6 +1,6 @@
 // Maelstrom records a read of a missing key as `fail` with the error key-does-not-exist. This turns it into the
-// observation that it is: an ok read of nil. A failed cas remains no evidence, as in Maelstrom's own checker, because a
-// server may reject a cas from stale data. Pure; any thread.
+// observation that it is: an ok read of nil. A cas with that error has observed a mismatch. Any other failed cas
+// is no evidence, as in Maelstrom's own checker. Pure; any thread.
 
 #pragma once
 

@@ -39,6 +39,10 @@ Calibration Calibrator::find_or_measure(const TargetFile& file, const fs::path& 
     const fs::path directory = fs::absolute(options_.scratch.empty() ? cache : options_.scratch) /
                                fmt::format("{}-{}-{}", key, time_stamp(), ::getpid());
     const Calibration measured = measure_target(file, binary, hosts, directory);
+    if (const RunDirectory run(directory); fs::exists(run.results()) && !results_in(run).fingerprint.empty()) {
+      failures_.push_back(results_in(run));
+      return known_[setting] = measured;  // storing it would hide the failure from the next command
+    }
     if (measured == Calibration() || interrupted()) return known_[setting];
     std::error_code ignored;  // leftover files do no harm
     if (measured.failover.count() > 0) fs::remove_all(directory, ignored);

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/record/results/results.h"
 #include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
@@ -28,11 +29,14 @@ class Calibrator {
   std::string apply(TargetFile& file, const std::filesystem::path& binary, bool may_measure,
                     const std::vector<std::string>& hosts = {});
 
+  std::vector<Results> take_failures() { return std::exchange(failures_, {}); }  // of the target, while it was measured
+
  private:
   Calibration find_or_measure(const TargetFile& file, const std::filesystem::path& binary, bool may_measure,
                               const std::vector<std::string>& hosts);
 
   Options options_;
+  std::vector<Results> failures_;
   std::map<std::string, Calibration> known_;  // including failures, which the store does not keep
 };
 

@@ -31,6 +31,7 @@ class TestImporter {
   Test load(const TestRequest& request);
   Test validate(const TestRequest& request);  // like load(), but calls no generator, whose script then stays empty
   script::Script preview(const TestRequest& request);  // its script; quicker, because nothing is printed as a listing
+  std::vector<Results> take_failed_calibrations() { return calibrator_.take_failures(); }
 
  private:
   struct Subject {

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/campaign/build_identity.h"
 #include "harness/campaign/coverage/coverage_report.h"
 #include "harness/campaign/shards/move_directory.h"
 #include "harness/campaign/sweep/campaign_sweeps.h"
@@ -155,7 +156,8 @@ std::vector<fs::path> remnants_of(const Part& part) {
   std::vector<fs::path> remnants;
   std::error_code no_run_began;
   for (const fs::directory_entry& entry : fs::directory_iterator(part.store / part.campaign.folder, no_run_began)) {
-    if (names.contains(entry.path().stem()) || entry.path().stem().string().starts_with(sweep_page_prefix))
+    if (names.contains(entry.path().stem()) || entry.path().stem().string().starts_with(sweep_page_prefix) ||
+        entry.path().extension() == identity_extension)
       remnants.push_back(entry.path());
   }
   return remnants;

@@ -11,6 +11,7 @@
 #include <set>
 
 #include "checker/coverage/situations.h"
+#include "harness/campaign/build_identity.h"
 #include "harness/campaign/summary/regressions.h"
 #include "harness/campaign/sweep/campaign_sweeps.h"
 
@@ -190,6 +191,13 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
   }
   night.code_coverage = index.code_coverage(campaign.id);
   night.sweeps = sweep_pages_in(index.store() / night.campaign.folder);
+  if (const std::string name = conflict_among_identities(index.store() / night.campaign.folder); !name.empty()) {
+    night.recorded_problems.push_back(
+        {.kind = ProblemKind::inconclusive,
+         .subject = name,
+         .text = fmt::format(
+             "the runs tested different builds: {} differs between the shards, or changed during the campaign", name)});
+  }
   night.plans = tally_plans(runs);
   std::vector<TestedCommit> commits;
   for (const CampaignRow& other : index.nights(campaign.name, most_nights)) {

@@ -128,6 +128,10 @@ TEST(SweepReports, ClaimCompletenessOnlyIfEverySurveyAndAttemptHasPassed) {
   }
 }
 
+SweepJournal open_journal(const std::filesystem::path& file, bool resumes) {
+  return {file, resumes, BuildIdentity(harness::Test{.build = "/bin/sh"})};
+}
+
 TEST(SweepJournals, RepeatOneAttemptOfEachFailureThatHasNoRunDirectory) {
   const nemesis::TemporaryDirectory directory;
   const std::filesystem::path file = directory.path() / "1.jsonl";
@@ -138,28 +142,31 @@ TEST(SweepJournals, RepeatOneAttemptOfEachFailureThatHasNoRunDirectory) {
                                                             {"c", failed, "", "stale"},
                                                             {"d", failed, "", "stale", "kept"},
                                                             {"e"}})
-    SweepJournal(file, /*resumes=*/true).add(result);
-  const SweepJournal journal(file, /*resumes=*/true);
+    open_journal(file, /*resumes=*/true).add(result, RunDirectory(directory.path()));
+  const SweepJournal journal = open_journal(file, /*resumes=*/true);
   for (const std::string key : {"a", "b", "c", "d", "e"}) EXPECT_EQ(journal.must_repeat(key), key == "a") << key;
 }
 
 TEST(SweepJournals, ResumeAllShardsAndSurviveATornLine) {
   const nemesis::TemporaryDirectory directory;
   const std::filesystem::path own = directory.path() / "1.jsonl";
-  SweepJournal(directory.path() / "2.jsonl", /*resumes=*/false).add({"of another shard"});
-  SweepJournal(own, /*resumes=*/false).add({"before"});
+  open_journal(directory.path() / "2.jsonl", /*resumes=*/false)
+      .add({"of another shard"}, RunDirectory(directory.path()));
+  open_journal(own, /*resumes=*/false).add({"before"}, RunDirectory(directory.path()));
   std::ofstream(own, std::ios::app) << R"({"key":"torn)";
-  SweepJournal(own, /*resumes=*/true).add({"after"});
+  open_journal(own, /*resumes=*/true).add({"after"}, RunDirectory(directory.path()));
   for (const char* key : {"of another shard", "before", "after"})
-    EXPECT_NE(SweepJournal(own, /*resumes=*/true).find(key), nullptr) << key;
-  const SweepJournal fresh(own, /*resumes=*/false);
+    EXPECT_NE(open_journal(own, /*resumes=*/true).find(key), nullptr) << key;
+  const SweepJournal fresh = open_journal(own, /*resumes=*/false);
   EXPECT_EQ(fresh.find("before"), nullptr);
-  EXPECT_THROW(SweepJournal(own, /*resumes=*/true), std::runtime_error);
+  EXPECT_THROW(open_journal(own, /*resumes=*/true), std::runtime_error);
 }
 
 TEST(SweepReport, SaysIfAScenarioFailedWithoutADisturbance) {
   SweepReport report;
-  report.failures["linearizable/stale/links"] = {};
+  report.failures["linearizable/stale/links"] = {};  // known only from the journal of an earlier sweep
+  EXPECT_TRUE(report.headline().starts_with("FAILED. 0 of 0 disturbances"));
+  report.failures.begin()->second.first.disturbances.emplace_back();  // the stall of a survey
   EXPECT_EQ(report.headline(), "FAILED. A scenario failed before any disturbance was tried.");
 }
 

@@ -8,30 +8,41 @@
 #include <system_error>
 
 #include "harness/record/directory/points_file.h"
+#include "harness/text/terminal_text.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 
-BOOST_DESCRIBE_STRUCT(SweepResult, (), (key, status, reason, fingerprint, run, points))
+BOOST_DESCRIBE_STRUCT(SweepResult, (), (key, status, reason, fingerprint, run, points, verdict))
 
-SweepJournal::SweepJournal(const std::filesystem::path& file, bool resumes) {
+SweepJournal::SweepJournal(const std::filesystem::path& file, bool resumes, BuildIdentity build)
+    : build_(std::move(build)), identity_file_(file.native() + identity_extension) {
   create_directories(file.parent_path());
   file_ = os::Descriptor(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
   if (!file_.is_open()) throw std::system_error(errno, std::generic_category(), "cannot open " + file.string());
   if (::flock(file_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
     throw std::runtime_error(as_typed(file) +
                              ": this sweep is already running; wait for it, or choose another --store");
-  if (!resumes) {
+  const auto is_current = [&](const std::filesystem::path& journal) {
+    const std::filesystem::path record = journal.native() + identity_extension;
+    const std::string change = build_.first_change_since(record);
+    if (!change.empty())
+      os::log_info("ignoring the results in {}, because {} has changed", as_typed(journal), for_terminal(change));
+    return exists(record) && change.empty();
+  };
+  if (!resumes || !is_current(file)) {
     resize_file(file, 0);
-    return;
+    std::filesystem::remove(identity_file_);
   }
+  if (!resumes) return;
   if (file_.size() > 0 && file_.read_at(file_.size() - 1, 1) != "\n") file_.write_at(file_.size(), "\n");
   for (const std::filesystem::path& other : std::filesystem::directory_iterator(file.parent_path())) {
-    if (other.extension() != file.extension()) continue;
+    if (other.extension() != file.extension() || (other != file && !is_current(other))) continue;
     std::ifstream lines(other);
     for (std::string line; std::getline(lines, line);) {
       boost::system::error_code ignored;
       const auto result = boost::json::try_value_to<SweepResult>(boost::json::parse(line, ignored));
-      if (result && !result->is(RunStatus::harness_failure)) results_[result->key] = *result;
+      if (result && !result->is(RunStatus::harness_failure)) keep(*result);
     }
   }
   std::set<std::string> has_evidence;
@@ -49,8 +60,15 @@ const SweepResult* SweepJournal::find(const std::string& key) const {
   return found == results_.end() ? nullptr : &found->second;
 }
 
-void SweepJournal::add(const SweepResult& result) {
-  results_[result.key] = result;
+// No other run of the same attempt withdraws a failure.
+void SweepJournal::keep(const SweepResult& result) {
+  SweepResult& kept = results_[result.key];
+  if (!kept.is(RunStatus::failed) || result.is(RunStatus::failed)) kept = result;
+}
+
+void SweepJournal::add(const SweepResult& result, const RunDirectory& run) {
+  build_.add_run(run, identity_file_);
+  keep(result);
   if (!file_.write_at(file_.size(), boost::json::serialize(boost::json::value_from(result)) + '\n'))
     throw std::system_error(errno, std::generic_category(), "cannot write the journal of the sweep");
 }

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/campaign/build_identity.h"
 #include "harness/run/run_outcome.h"
 #include "nemesis/inject/point.h"
 #include "os/descriptor.h"
@@ -21,6 +22,7 @@ struct SweepResult {
   std::string reason{}, fingerprint{};
   std::string run{};                     // the directory of a failure, beside the journal; empty: it is not there
   std::vector<nemesis::Point> points{};  // of a survey
+  int verdict = 0;                       // a checker::Verdict
 
   bool is(RunStatus wanted) const { return status == static_cast<int>(wanted); }
 };
@@ -28,15 +30,21 @@ struct SweepResult {
 class SweepJournal {
  public:
   // With `resumes`, reads all journals beside the file, except for damaged lines and harness failures, whose runs are
-  // repeated. Otherwise it empties the file. Throws std::runtime_error, also if another process is using the file.
-  SweepJournal(const std::filesystem::path& file, bool resumes);
+  // repeated. It ignores a journal whose runs used files that have changed since. If it does not read the file itself,
+  // it empties it. Throws std::runtime_error, also if another process is using the file.
+  SweepJournal(const std::filesystem::path& file, bool resumes, BuildIdentity build);
 
   const SweepResult* find(const std::string& key) const;  // nullptr: it has not run
   // Each fingerprint needs a run directory as its evidence. True for one attempt of each that has none.
   bool must_repeat(const std::string& key) const { return repeats_.contains(key); }
-  void add(const SweepResult& result);
+  const std::map<std::string, SweepResult>& results() const { return results_; }  // by key
+  void add(const SweepResult& result, const RunDirectory& run);
 
  private:
+  void keep(const SweepResult& result);
+
+  BuildIdentity build_;
+  std::filesystem::path identity_file_;
   os::Descriptor file_;
   std::map<std::string, SweepResult> results_;
   std::set<std::string> repeats_;

@@ -37,7 +37,7 @@ void execute_sweep(Sweep& sweep, const SweepLimits& limits) {
     const bool has_failed = outcome.status == RunStatus::failed;
     const bool is_surplus = outcome.status != RunStatus::passed &&
                             ++kept[{outcome.status, has_failed ? outcome.results->fingerprint : ""}] > max_kept;
-    sweep.finish(run.id, is_surplus ? "" : run.directory, outcome);
+    sweep.finish(run.id, run.directory, outcome, !is_surplus);
     if (is_surplus || outcome.status == RunStatus::passed) std::filesystem::remove_all(run.directory);
     must_stop |= !limits.keeps_going && (has_failed || outcome.status == RunStatus::harness_failure);
     if (Clock::now() < shown + std::chrono::seconds(20)) return;
@@ -66,7 +66,8 @@ ExitCode run_sweep(const SweepSubject& subject, const SweepOptions& options, con
   for (auto& [fingerprint, failure] : report.failures) {
     const auto needs_simulation = [](const auto& one) { return one.point.kind == nemesis::EventKind::thread; };
     const RunDirectory run(sweep.directory() / failure.result.run);
-    if (std::ranges::none_of(failure.first.disturbances, needs_simulation) && exists(run.results()))
+    if (!failure.first.disturbances.empty() && std::ranges::none_of(failure.first.disturbances, needs_simulation) &&
+        exists(run.results()))
       failure.in_real_time = repeat_in_real_time(subject.test_of(failure.first), run, limits.batch);
   }
   write_file(sweep.directory() / "sweep.html", report.html());

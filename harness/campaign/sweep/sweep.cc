@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "harness/cluster/builds/build_files.h"
 #include "harness/record/directory/points_file.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/schema/config_error.h"
@@ -21,9 +20,8 @@ std::string short_digest(const std::string& text) {
   return sha256_of_text(text).substr(0, 12);
 }
 
-std::string identity_of(const SweepSubject& subject) {
-  std::string text = sha256_of_file(program_file()) + subject.test.target.yaml;
-  for (const fs::path& file : build_files(subject.test.target.target, subject.test.build)) text += sha256_of_file(file);
+std::string identity_of(const SweepSubject& subject, const BuildIdentity& build) {
+  std::string text = sha256_of_file(program_file()) + build.declared_hash();
   for (const generate::SweptScript& swept : subject.scripts) text += to_yaml(swept.script);
   return short_digest(text);
 }
@@ -45,9 +43,9 @@ Test SweepSubject::test_of(const SweepAttempt& attempt) const {
 Sweep::Sweep(SweepSubject subject, SweepOptions options)
     : subject_(std::move(subject)),
       options_(std::move(options)),
-      directory_(options_.store / "sweeps" / identity_of(subject_)),
+      directory_(options_.store / "sweeps" / identity_of(subject_, build_)),
       journal_(directory_ / fmt::format("{}-shard-{}-of-{}.jsonl", options_.owner, options_.shard.k, options_.shard.n),
-               options_.resumes) {
+               options_.resumes, build_) {
   for (const generate::SweptScript& swept : subject_.scripts) {
     enqueue_surveys({.script = activities_.size()});
     activities_.push_back({swept.name});
@@ -127,7 +125,7 @@ RunSpec Sweep::start(std::size_t id) {
   }
 }
 
-void Sweep::finish(std::size_t id, const fs::path& run, RunOutcome& outcome) {
+void Sweep::finish(std::size_t id, const fs::path& run, RunOutcome& outcome, bool is_kept) {
   const SweepAttempt& attempt = attempts_[running_.extract(id).mapped()];
   // Otherwise a campaign would report that the stall of a survey has never worked.
   if (attempt.is_survey() && outcome.results)
@@ -147,17 +145,22 @@ void Sweep::finish(std::size_t id, const fs::path& run, RunOutcome& outcome) {
     }
   }
   result.status = static_cast<int>(outcome.status);
+  result.verdict = static_cast<int>(outcome.verdict());
   result.reason = valid_utf8(outcome.reason);
   if (outcome.status == RunStatus::failed) {
     result.fingerprint = outcome.results->fingerprint;
-    if (run.parent_path() == directory_) result.run = run.filename();
+    if (is_kept && run.parent_path() == directory_) result.run = run.filename();
   }
-  journal_.add(result);
+  journal_.add(result, RunDirectory(run));
 }
 
 SweepReport Sweep::report() const {
   SweepReport report{.target = subject_.test.target.target.name, .activities = activities_};
   for (const SweepAttempt& attempt : attempts_) report.count(attempt, journal_.find(attempt.key()));
+  for (const auto& [key, result] : journal_.results()) {  // also those of attempts that have not been listed again
+    if (result.is(RunStatus::failed))
+      report.failures.try_emplace(result.fingerprint, SweepReport::Failure{{}, result, 1});
+  }
   return report;
 }
 

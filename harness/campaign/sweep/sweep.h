@@ -41,7 +41,7 @@ class Sweep {
   bool has_next();                // false: it is complete, or waits for a list of points
   RunSpec start(std::size_t id);  // after has_next(); the run's directory is a suggestion
   // A pass counts only if the disturbance has happened, so this may make the outcome inconclusive.
-  void finish(std::size_t id, const std::filesystem::path& run, RunOutcome& outcome);
+  void finish(std::size_t id, const std::filesystem::path& run, RunOutcome& outcome, bool is_kept = true);
 
   std::size_t queued_runs() const { return queue_.size(); }  // of this shard; more follow once points are listed
   SweepReport report() const;
@@ -54,6 +54,7 @@ class Sweep {
 
   const SweepSubject subject_;
   const SweepOptions options_;
+  const BuildIdentity build_{subject_.test};
   const std::filesystem::path directory_;
   SweepJournal journal_;
   std::vector<SweepReport::Activity> activities_;

@@ -13,6 +13,7 @@ namespace ordeal::harness {
 namespace {
 
 std::string attempt_words(const SweepReport& report, const SweepAttempt& attempt) {
+  if (attempt.disturbances.empty()) return "an attempt of an earlier sweep";
   std::string text = report.activities[attempt.script].name;
   for (const generate::Disturbance& disturbance : attempt.disturbances) text += "; " + to_string(disturbance);
   return text;
@@ -92,7 +93,8 @@ ExitCode SweepReport::exit_code() const {
 }
 
 std::string SweepReport::headline() const {
-  if (singles.total == 0 && !failures.empty()) return "FAILED. A scenario failed before any disturbance was tried.";
+  if (singles.total == 0 && !failures.empty() && !failures.begin()->second.first.disturbances.empty())
+    return "FAILED. A scenario failed before any disturbance was tried.";
   std::uint64_t points = 0;
   for (const Activity& activity : activities) points += activity.points - activity.folded;
   const std::string scope = fmt::format("{} at {}", counted(singles.total, "disturbance"), counted(points, "point"));

@@ -270,6 +270,17 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       {"a key that is not yet written", "",
        "1 invoke read; 1 fail read nil :error [:key-does-not-exist nil]; 0 invoke write 2; 0 ok write 2", 0,
        "initially nil"},
+      {"a key that a cas does not find", "",
+       "0 invoke write 2; 0 ok write 2; 1 invoke cas [2 3]; 1 fail cas [2 3] :error [:key-does-not-exist nil]", 1,
+       "mismatch"},
+      {"a consumer that asks to go back", "",
+       "0 invoke send [[:send 4 1]]; 0 ok send [[:send 4 [0 1]]]; 1 invoke poll [[:poll]]; 1 ok poll [[:poll {4 [[0 "
+       "1]]}]]; 1 invoke assign [4] :seek-to-beginning? true; 1 ok assign [4]; 1 invoke poll [[:poll]]; 1 ok poll "
+       "[[:poll {4 [[0 1]]}]]",
+       0, "1 of 1 records"},
+      {"a read of nil that is ignored on request", "--nil-reads ignored",
+       "0 invoke write 3; 0 ok write 3; 1 invoke read; 1 ok read nil; 1 invoke read; 1 ok read 3", 0,
+       "1 read of nil not checked"},
       {"a read that timed out", "",
        "0 invoke write 2; 0 ok write 2; 1 invoke read; 1 fail read nil :error :net-timeout", 0, "valid"},
       {"a cas that was rejected, possibly from stale data", "",

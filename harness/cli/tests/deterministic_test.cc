@@ -133,7 +133,7 @@ TEST_F(DeterministicMode, ShrinksAnOutageToStepsThatACorrectBuildPasses) {
   const std::string broken = "--binary=" + raftd.string() + "-mutant-transfer-drop";
   ASSERT_EQ(ordeal({"scenario", "failed-hand-over-ends", broken, "--deterministic", "--run-dir=run"}).exit_code, 1);
   const Finished shrunk = ordeal({"shrink", "run", "--control", raftd});
-  EXPECT_TRUE(has_parts(shrunk.out, {"4 (originally 9)", "passed on", "shrink run --regression --control="}))
+  EXPECT_TRUE(has_parts(shrunk.out, {"3 (originally 9)", "passed on", "shrink run --regression --control="}))
       << shrunk.err;
   EXPECT_EQ(ordeal({"scenario", "run/shrunk-scenario.yaml", "--deterministic"}).exit_code, 0);
 }

@@ -1,4 +1,5 @@
-// Bundles and bisection, on a script around raftd whose "bug" is a log line.
+// Bundles and bisection, on a script around raftd whose "bug" is a log line. They run in real time, because only
+// such a run redacts its logs, and bisect has no other mode.
 
 #include "harness/cli/testing/ordeal_program.h"
 

@@ -14,6 +14,8 @@
 #include "harness/cluster/nodes/node_processes.h"
 #include "harness/cluster/probes/reported_status.h"
 #include "harness/record/redaction/printable.h"
+#include "harness/spec/schema/units.h"
+#include "harness/text/json_field.h"
 
 namespace ordeal::harness {
 
@@ -61,7 +63,13 @@ struct GroupWatch::Poller {
       return void(last_error =
                       fmt::format("{}: {}: {}", request.node.node, as_said(request.probe.question), printable(*error)));
     reports[request.node.node] = std::get<0>(std::move(parsed));
-    for (const GroupReport& report : reports[request.node.node]) note_status(request, report);
+    for (const GroupReport& report : reports[request.node.node]) {
+      note_status(request, report);
+      for (const char* field : {"commit_index", "applied_index"}) {
+        if (const auto index = parse_decimal<std::int64_t>(as_text(report.status.if_contains(field))))
+          indexes[report.group.name][request.node.node].status[field] = *index;
+      }
+    }
   }
 
   void read_claim(const Request& request) {
@@ -104,9 +112,10 @@ struct GroupWatch::Poller {
   NodeProcesses& cluster;
   std::map<std::string, std::vector<GroupReport>> reports{};  // by node
   std::map<std::pair<std::string, std::string>, std::pair<std::optional<std::uint64_t>, checker::Value>> previous{};
-  std::vector<checker::Event> statuses{};        // of the last poll
-  std::string last_error{};                      // likewise
-  std::vector<checker::Event> early_statuses{};  // from before the recording; guarded by the mutex
+  std::vector<checker::Event> statuses{};                            // of the last poll
+  std::map<std::string, std::map<std::string, NodeView>> indexes{};  // likewise
+  std::string last_error{};                                          // likewise
+  std::vector<checker::Event> early_statuses{};                      // from before the recording; guarded by the mutex
 };
 
 GroupWatch::GroupWatch(const Target& target, NodeProcesses& cluster)
@@ -165,6 +174,7 @@ std::string GroupWatch::choose_group() {
 void GroupWatch::poll() {
   std::map<std::string, checker::Group> groups = poller_->poll();
   const std::lock_guard lock(mutex_);
+  indexes_ = std::exchange(poller_->indexes, {});
   for (const auto& [name, known] : topology_.groups()) groups.try_emplace(name, checker::Group{.name = name});
   for (auto& [name, group] : groups) {
     group.is_under_test = name == under_test_.name;
@@ -210,6 +220,17 @@ std::map<std::string, nemesis::GroupView> GroupWatch::views() const {
   for (const auto& [name, group] : topology_.groups())
     views[name] = {group.members, group.leader.empty() ? std::nullopt : std::optional(group.leader)};
   return views;
+}
+
+std::vector<GroupState> GroupWatch::listed_groups() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<GroupState> states;
+  for (const auto& [name, group] : topology_.groups()) {
+    if (group.is_role) continue;
+    states.push_back({group, topology_.quorums_of(&group), {}});
+    if (indexes_.contains(name)) states.back().views = indexes_.at(name);
+  }
+  return states;
 }
 
 std::vector<checker::Quorum> GroupWatch::quorums_of(const std::string& key) const {

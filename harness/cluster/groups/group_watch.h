@@ -10,12 +10,20 @@
 #include <thread>
 
 #include "checker/groups/topology.h"
+#include "harness/spec/script/condition.h"
 #include "harness/spec/target/target.h"
 #include "nemesis/plan/cluster_view.h"
 
 namespace ordeal::harness {
 
 class NodeProcesses;
+
+// A listed group, as of the last poll.
+struct GroupState {
+  checker::Group group;
+  std::vector<checker::Quorum> quorums;   // that it needs
+  std::map<std::string, NodeView> views;  // the indexes of the members that responded
+};
 
 class GroupWatch {
  public:
@@ -31,6 +39,7 @@ class GroupWatch {
 
   checker::Group under_test() const;  // with its latest known members, and the keys that it had at the start
   std::map<std::string, nemesis::GroupView> views() const;
+  std::vector<GroupState> listed_groups() const;
   std::vector<checker::Quorum> quorums_of(const std::string& key) const;
 
  private:
@@ -47,6 +56,7 @@ class GroupWatch {
   bool is_stopping_ = false;
   checker::Topology topology_;
   checker::Group under_test_;
+  std::map<std::string, std::map<std::string, NodeView>> indexes_;  // by group and node
   std::function<void(checker::Event)> record_;
   std::exception_ptr failure_;
   std::thread thread_;

@@ -1,6 +1,8 @@
 #include "harness/cluster/groups/supervisor.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -9,8 +11,10 @@
 #include <csignal>
 
 #include "harness/cluster/nodes/process_table.h"
+#include "harness/record/logs/log_marks.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/target/roles.h"
+#include "os/descriptor.h"
 #include "os/process.h"
 
 namespace ordeal::harness {
@@ -18,6 +22,8 @@ namespace {
 
 // ordeal sends the stop signal to every process of a node, so the supervisor only has to wait.
 volatile std::sig_atomic_t node_is_stopping = 0;
+
+constexpr const char* killed_processes_file = "killed.txt";
 
 struct SupervisedRole {
   std::string name;
@@ -34,15 +40,22 @@ struct SupervisedRole {
   }
 
   // Returns the wait status if the role has exited in a way that ends the node.
-  std::optional<int> reap() {
+  std::optional<int> reap(const std::filesystem::path& node_directory) {
     const std::optional<int> status = process ? process->wait_status() : std::nullopt;
     if (!status) return std::nullopt;
+    const std::string killed = os::open_file(node_directory / killed_processes_file).read_rest();
+    const bool was_killed_by_fault = killed.find(fmt::format(" {} ", process->pid())) != std::string::npos;
     process.reset();
     next_start = std::chrono::steady_clock::now() + std::chrono::milliseconds(500);
-    if (WIFSIGNALED(*status) && WTERMSIG(*status) == SIGKILL) return std::nullopt;
-    fmt::print(stderr, "the role {} ended: {}\n", name, os::describe_status(*status));
-    const bool may_exit = node_is_stopping != 0 || std::ranges::count(command, restart_assignment) > 0;
-    return may_exit && !os::is_crash(*status) ? std::nullopt : status;
+    if (was_killed_by_fault && !os::is_crash(*status)) return std::nullopt;
+    const bool has_crashed = os::is_crash(*status) || (WIFSIGNALED(*status) && WTERMSIG(*status) == SIGKILL);
+    const bool restarts = !has_crashed && node_is_stopping == 0 && std::ranges::count(command, restart_assignment) > 0;
+    // Only the log shows whether a plain exit status follows a panic (crash_lines.h).
+    const std::string line =
+        fmt::format("the role {} ended: {}{}\n", name, os::describe_status(*status), restarts ? role_restart_mark : "");
+    std::fputs(line.c_str(), stderr);
+    if (restarts) ::dprintf(STDOUT_FILENO, "%s", line.c_str());
+    return restarts || (node_is_stopping != 0 && !has_crashed) ? std::nullopt : status;
   }
 };
 
@@ -50,7 +63,7 @@ int run_roles(std::vector<SupervisedRole> roles, const std::filesystem::path& no
   while (true) {
     std::vector<pollfd> running;
     for (SupervisedRole& role : roles) {
-      if (const auto status = role.reap()) return *status;
+      if (const auto status = role.reap(node_directory)) return *status;
       role.start_if_due(node_directory);
       if (role.process) running.push_back({role.process->pollable(), POLLIN, 0});
     }
@@ -60,6 +73,11 @@ int run_roles(std::vector<SupervisedRole> roles, const std::filesystem::path& no
 }
 
 }  // namespace
+
+void announce_kill(const std::filesystem::path& node_directory, const std::vector<pid_t>& processes) {
+  os::open_file(node_directory / killed_processes_file, O_WRONLY | O_CREAT | O_APPEND)
+      .write_all(fmt::format(" {} \n", fmt::join(processes, " ")));
+}
 
 int supervise_roles(const std::vector<std::string>& arguments) {
   const char* directory = std::getenv(std::string(node_mark).c_str());

@@ -2,8 +2,8 @@
 //
 //   ordeal supervise ORDEAL_ROLE=master weed master ORDEAL_ROLE=filer ORDEAL_ON_EXIT=restart weed filer
 //
-// Each ORDEAL_ROLE begins the arguments of one env(1). A role starts once it is not held, and again after SIGKILL,
-// which is how a fault ends one program. If a role exits in any other way, the whole node exits with its status.
+// Each ORDEAL_ROLE begins the arguments of one env(1). A role starts once it is not held, and again after a fault
+// has killed it. If a role exits in any other way, the whole node exits with its status.
 
 #pragma once
 
@@ -17,6 +17,9 @@ namespace ordeal::harness {
 inline std::filesystem::path hold_file(const std::filesystem::path& node_directory, const std::string& role) {
   return node_directory / (role + ".held");
 }
+
+// The harness calls it before a fault kills these processes.
+void announce_kill(const std::filesystem::path& node_directory, const std::vector<pid_t>& processes);
 
 int supervise_roles(const std::vector<std::string>& arguments);  // returns the exit status
 

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "harness/cluster/groups/group_watch.h"
+#include "harness/cluster/groups/supervisor.h"
 #include "harness/cluster/nodes/exit_watch.h"
 #include "harness/cluster/nodes/node_life.h"
 #include "harness/cluster/nodes/process_table.h"
@@ -213,6 +214,10 @@ nemesis::RunningProgram NodeProcesses::program(const nemesis::Node& node, const 
       program.processes.push_back(process);
   }
   return program;
+}
+
+void NodeProcesses::expect_kill(const nemesis::Node& node, const std::vector<pid_t>& processes) {
+  if (is_supervised(target_, node)) announce_kill(at(node).description.folder, processes);
 }
 
 void NodeProcesses::program_ended(const nemesis::Node& node) {

@@ -8,6 +8,7 @@
 
 #include "harness/cluster/nodes/cluster_error.h"
 #include "harness/record/events/reason_for_end.h"
+#include "harness/record/logs/raft_line.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/record/redaction/secrets.h"
 #include "simulator/guest/guest.h"

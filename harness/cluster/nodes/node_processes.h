@@ -144,6 +144,7 @@ class NodeProcesses : public nemesis::Cluster {
   std::vector<pid_t> processes(const nemesis::Node& node) const override;
   // Among the processes of the node those whose command line matches what the target's file says.
   nemesis::RunningProgram program(const nemesis::Node& node, const std::string& name) const override;
+  void expect_kill(const nemesis::Node& node, const std::vector<pid_t>& processes) override;
   void program_ended(const nemesis::Node& node) override;
   void expect_exit(const nemesis::Node& node) override;
   // Allows the node to end by itself in its present life, because something was done to it. An exit without a crash is

@@ -10,8 +10,10 @@
 #include "harness/cluster/builds/container.h"
 #include "harness/cluster/nodes/launch.h"
 #include "harness/cluster/nodes/node_life.h"
+#include "harness/cluster/nodes/opened_files.h"
 #include "harness/cluster/nodes/process_table.h"
 #include "harness/record/directory/coverage_environment.h"
+#include "harness/record/logs/sanitizer_reports.h"
 #include "harness/record/logs/sdk_assertions.h"
 #include "os/process.h"
 #include "simulator/guest/guest.h"
@@ -22,6 +24,9 @@ int NodeProcesses::Node::intercept_calls(bool for_clocks, bool with_reads) {
   nemesis::CallListener::Handlers handlers;
   if (for_clocks) handlers.before_exec = [this](pid_t thread) { clock->before_exec(thread); };
   handlers.observe = [this](pid_t thread, const seccomp_data& call) { outside->observe(thread, call); };
+  if (!simulator::guest::is_active)  // the simulator reports them itself
+    handlers.before_open =
+        std::bind_front(&OpenedFiles::before_open, OpenedFiles(description.folder.parent_path().parent_path()));
   handlers.with_reads = outside->begin_life() || with_reads;
   if (disk) return disk->begin_life(handlers);
   // The simulator relays all calls on files or none, and each relayed call takes virtual time.
@@ -77,6 +82,7 @@ void NodeProcesses::launch_one(Node& node) {
                       .output = logs[0].get(),
                       .errors = logs[1].get()};
   program.environment.emplace(sdk_output_variable, sdk_output_file(description.folder, ++node.starts));
+  if (target.checks_sanitizers) send_sanitizer_reports_to_log(program.environment);
   program.environment[std::string(node_mark)] = description.folder.native();
   if (!description.sandbox.container) add_coverage_environment(description.folder, program.environment);
   if (controls_clocks_) program.at_first_instruction = [&](pid_t stopped) { node.clock->control(stopped); };

@@ -16,6 +16,7 @@
 #include <boost/system/system_error.hpp>
 #include <cassert>
 #include <exception>
+#include <thread>
 
 #include "harness/cluster/adapter/adapter.h"
 #include "harness/cluster/nodes/cluster_access.h"
@@ -23,6 +24,7 @@
 #include "harness/cluster/nodes/exit_watch.h"
 #include "harness/cluster/nodes/launch.h"
 #include "harness/cluster/protocols/connection.h"
+#include "harness/record/logs/sdk_assertions.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/spec/target/protocol.h"
@@ -31,6 +33,7 @@
 #include "os/descriptor.h"
 #include "os/log.h"
 #include "os/process.h"
+#include "simulator/guest/guest.h"
 
 namespace ordeal::harness {
 
@@ -128,15 +131,30 @@ asio::awaitable<ProbeResponse> ask_adapter_to_probe(const NodeProbe& probe, mill
 
 // --- commands
 
-os::Process start_command(const NodeProbe& question, os::Descriptor output) {
+os::Process start_command(const NodeProbe& question, os::Descriptor output, const std::filesystem::path& sdk_output) {
+  std::map<std::string, std::string> environment = question.environment;
+  if (!sdk_output.empty()) environment.emplace(sdk_output_variable, sdk_output);
   std::vector<std::string> arguments = question.question.command;
   arguments.front() = question.executable;
   return launch({.arguments = arguments,
-                 .environment = question.environment,
+                 .environment = environment,
                  .directory = question.folder,
                  .output = output.get(),
                  .errors = output.get()},
                 question.node);
+}
+
+// The next process of a command would truncate the SDK's file, and only the simulator intercepts a command's calls.
+// In real time, the returned thread therefore renames the file whenever it appears.
+std::jthread keep_sdk_output(const std::filesystem::path& file) {
+  if (file.empty() || simulator::guest::is_active) return {};
+  return std::jthread([file](const std::stop_token& stop) {
+    for (int number = 1; !stop.stop_requested(); std::this_thread::sleep_for(milliseconds(1))) {
+      std::error_code is_absent;
+      rename(file, file.parent_path() / fmt::format("{}-{}.jsonl", file.stem().native(), number), is_absent);
+      if (!is_absent) ++number;
+    }
+  });
 }
 
 // What a program said last is why it failed: "ValueError: 7", below the calls that led there.
@@ -150,7 +168,10 @@ asio::awaitable<ProbeResponse> ask_by_command(const NodeProbe& question, millise
   const auto executor = co_await asio::this_coro::executor;
   ProbeResponse answer;
   os::Pipe pipe;
-  ExitWatch process(executor, start_command(question, std::move(pipe.write_end)));
+  const bool is_of_node = question.folder.has_relative_path();
+  const std::filesystem::path sdk_output = is_of_node ? new_sdk_command_file(question.folder) : std::filesystem::path();
+  std::jthread sdk_keeper = keep_sdk_output(sdk_output);
+  ExitWatch process(executor, start_command(question, std::move(pipe.write_end), sdk_output));
   asio::posix::stream_descriptor output(executor, pipe.read_end.release());
   asio::steady_timer timer(executor, within);
   bool late = false;
@@ -171,6 +192,8 @@ asio::awaitable<ProbeResponse> ask_by_command(const NodeProbe& question, millise
   if (timer.cancel() == 0 && !late) {  // the timer's handler still has to run, and uses this coroutine's frame
     co_await asio::post(executor, asio::use_awaitable);
   }
+  sdk_keeper = {};
+  finish_sdk_command(sdk_output, answer.body);
   if (late) {
     answer.error = fmt::format("timed out after {} ms", within.count());
   } else if (status != 0) {

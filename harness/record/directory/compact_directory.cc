@@ -52,6 +52,7 @@ void leave_results(const RunDirectory& folder) {
                                 folder.schedule(),
                                 folder.scenario(),
                                 folder.test(),
+                                folder.inputs(),
                                 folder.results(),
                                 folder.experiments(),
                                 folder.path() / simulation_file,

@@ -32,7 +32,8 @@ class RunDirectory {
   std::filesystem::path schedule() const { return path_ / "schedule.jsonl"; }
   std::filesystem::path scenario() const { return path_ / "scenario.yaml"; }
   std::filesystem::path test() const { return path_ / "test.json"; }
-  std::filesystem::path history() const;  // or history.jsonl.zst, if only that exists
+  std::filesystem::path inputs() const { return path() / "inputs.txt"; }  // the files that the nodes read
+  std::filesystem::path history() const;                                  // or history.jsonl.zst, if only that exists
   std::filesystem::path shrunk_plan() const { return path_ / "shrunk.yaml"; }
   std::filesystem::path shrunk_scenario() const { return path_ / "shrunk-scenario.yaml"; }
   std::filesystem::path regression() const { return path_ / "regression.yaml"; }

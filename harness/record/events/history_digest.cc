@@ -101,9 +101,9 @@ void HistoryDigest::observe_failure(const Event& event) {
     failures_.insert(
         {CheckKind::liveness,
          {{healed_, "all faults are healed"}, {event.time, value.text_at("node") + " has not recovered"}}});
-  } else if (event.f == "read-back" && !value.text_at("failure").empty()) {
+  } else if ((event.f == "read-back" || event.f == "final-write") && !value.text_at("failure").empty()) {
     failures_.insert(
-        {CheckKind::read_back, {{healed_, "all faults are healed"}, {event.time, value.text_at("failure")}}});
+        {checker::check_kind(event.f), {{healed_, "all faults are healed"}, {event.time, value.text_at("failure")}}});
   } else if (event.f == "convergence" && value.text_at("state") == "behind") {
     failures_.insert(
         {CheckKind::convergence,

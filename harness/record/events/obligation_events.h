@@ -20,6 +20,7 @@ struct RunIntent {
   bool is_directed = false;   // as opposed to a search: every step matters
   bool checks_steps = false;  // this field and the next are those of the Policy
   std::uint64_t min_operations = 100;
+  bool has_final_write = false;  // earlier versions make none
 };
 
 // f "recovery": whether one node served a read after healing.
@@ -60,10 +61,20 @@ struct MemberProgress {
   std::string detail{};  // what was compared, or the reason for another state
 };
 
+// f "final-write": whether each group accepted a write after its members were compared.
+struct FinalWrites {
+  std::uint64_t accepted = 0;
+  std::string failure{};  // of the first group that did not; empty: none
+  std::string excuse{};   // why the cluster need not serve; empty: it must
+  std::vector<std::string> not_checked{};
+};
+
+checker::Event to_event(const FinalWrites& writes);
 checker::Event to_event(const RunIntent& intent);
 checker::Event to_event(const ReadBack& reads);
 checker::Event to_event(const MemberProgress& member);
 
+std::optional<FinalWrites> final_writes_of(const checker::Event& event);
 std::optional<RunIntent> intent_of(const checker::Event& event);
 std::optional<ReadBack> read_back_of(const checker::Event& event);
 std::optional<MemberProgress> member_progress_of(const checker::Event& event);

@@ -15,8 +15,9 @@ constexpr std::array<std::string_view, 8> announcements = {"panic: ", "fatal err
                                                            "what():", "terminate called", "exception in thread",
                                                            "fatal:",  R"("fatal")"};
 constexpr std::array<std::string_view, 4> complaints = {"error", "exception", "cannot", "failed"};
-// How Go, Rust and the sanitizers report a crash. They then exit with an ordinary status.
-constexpr std::array<std::string_view, 4> runtime_crashes = {"panic: ", "fatal error: ", "panicked at", "sanitizer:"};
+// How Python, Java, Go, Rust and the sanitizers report a crash. They then exit with an ordinary status.
+constexpr std::array<std::string_view, 5> runtime_crashes = {"assertionerror",
+                                                             "panic: ", "fatal error: ", "panicked at", "sanitizer:"};
 constexpr std::array<std::string_view, 14> usage_or_environment = {"usage:",
                                                                    "unknown option",
                                                                    "unknown flag",
@@ -57,7 +58,10 @@ bool crashed_during_setup(const std::string& status, const std::vector<std::stri
   // Only from the line that gives the reason on: a starting server may well mention a missing file before it.
   const auto reason = static_cast<std::ptrdiff_t>(line_that_says_why(last_lines).value_or(last_lines.size()));
   const std::vector<std::string> ending(last_lines.begin() + reason, last_lines.end());
-  if (last_with(ending, usage_or_environment)) return false;
+  return !last_with(ending, usage_or_environment) && is_crash_exit(status, last_lines);
+}
+
+bool is_crash_exit(const std::string& status, const std::vector<std::string>& last_lines) {
   for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP}) {
     if (status == "signal " + std::to_string(signal)) return true;
     if (status == "exit status " + std::to_string(128 + signal)) return true;

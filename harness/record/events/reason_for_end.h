@@ -22,9 +22,12 @@ std::optional<std::size_t> line_that_says_why(const std::vector<std::string>& li
 // That line, else the last one; empty where there are none.
 std::string reason_for_end(const std::vector<std::string>& lines);
 
-// Whether a node that exited unexpectedly before the cluster was set up has crashed: by a signal such as SIGSEGV, which
-// a wrapper script reports as exit status 128 + n, or with a panic of its runtime. False if its last lines blame its
-// command line or the machine, since some programs abort or panic when they reject an option or cannot bind a port.
+// Whether a program has crashed: by a signal such as SIGSEGV, which a wrapper script reports as exit status 128 + n, or
+// with a panic of its runtime.
+bool is_crash_exit(const std::string& status, const std::vector<std::string>& last_lines);
+
+// Like is_crash_exit(), but false if the last lines blame the command line or the machine, since some programs abort or
+// panic when they reject an option or cannot bind a port.
 bool crashed_during_setup(const std::string& status, const std::vector<std::string>& last_lines);
 
 }  // namespace ordeal::harness

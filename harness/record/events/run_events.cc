@@ -11,7 +11,9 @@
 
 namespace ordeal::harness {
 
-BOOST_DESCRIBE_STRUCT(RunIntent, (), (fault_kinds, has_load, is_directed, checks_steps, min_operations))
+BOOST_DESCRIBE_STRUCT(RunIntent, (),
+                      (fault_kinds, has_load, is_directed, checks_steps, min_operations, has_final_write))
+BOOST_DESCRIBE_STRUCT(FinalWrites, (), (accepted, failure, excuse, not_checked))
 BOOST_DESCRIBE_STRUCT(ReadBack, (), (keys, read, read_at_every_node, failed, failure, is_loss, streams_behind))
 
 namespace {
@@ -187,6 +189,14 @@ Event to_event(const MemberProgress& member) {
   const std::string state(member_states.at(static_cast<std::size_t>(member.state)));
   return harness_event("convergence", {{"node", member.node}, {"state", state}, {"detail", member.detail}},
                        member.node);
+}
+
+Event to_event(const FinalWrites& writes) {
+  return harness_event("final-write", map_of(writes));
+}
+
+std::optional<FinalWrites> final_writes_of(const Event& event) {
+  return is(event, "final-write") ? std::optional(fields_in<FinalWrites>(event.value, event.time)) : std::nullopt;
 }
 
 std::optional<RunIntent> intent_of(const Event& event) {

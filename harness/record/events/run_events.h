@@ -37,6 +37,7 @@ inline constexpr std::string_view run_began = "run-began";
 inline constexpr std::string_view setup_crashed = "setup-crashed";  // a node crashed, so the run ends here
 inline constexpr std::string_view load_began = "load-began";
 inline constexpr std::string_view load_ended = "load-ended";
+inline constexpr std::string_view waiting = "waiting";  // the harness is awake, although no operation has completed
 inline constexpr std::string_view healed = "healed";
 inline constexpr std::string_view interrupted = "interrupted";  // a signal cut the load short
 inline constexpr std::string_view violation = "violation";      // the online check saw one
@@ -45,6 +46,9 @@ inline constexpr std::string_view thawed = "thawed";            // the nodes wer
 inline constexpr std::string_view failed = "failed";            // the run has failed, and waits for no more evidence
 inline constexpr std::string_view ended = "ended";              // recovery and final reads are done
 }  // namespace stage
+
+// The output of the Antithesis SDK has no times. This event, with a `place`, shows that a failure precedes a fault.
+inline constexpr const char* failed_assertion_event = "failed-assertion";
 
 struct RunBegan {
   std::uint64_t seed = 0;

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "harness/record/logs/log_marks.h"
+#include "harness/record/logs/raft_line.h"
 
 namespace ordeal::harness {
 namespace {

@@ -160,7 +160,9 @@ bool copy_trimmed_log(const std::filesystem::path& file, const std::filesystem::
 void compact_logs(const std::filesystem::path& node_folder) {
   for (const char* name : {standard_output, standard_error}) {
     copy_trimmed_log(node_folder / name, node_folder / name);
-    redact_file(node_folder / name);
+    const bool has_raft_events =
+        os::open_file(node_folder / name).read_at(0, 4096).find(new_server_mark) != std::string::npos;
+    redact_file(node_folder / name, /*numbers_secrets=*/has_raft_events);
   }
   redact_file(node_folder / starts_file);
   for (const std::filesystem::path& file : sdk_output_files(node_folder)) redact_file(file);

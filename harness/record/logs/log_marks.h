@@ -18,9 +18,7 @@ inline constexpr std::string_view being_removed = "it is being removed";
 inline constexpr std::string_view unexpected_mark =
     ", unexpectedly";  // at the end, when a node ended for no known reason
 
-// Such a line is data for a check, and no message for a person.
-inline bool is_raft_event(std::string_view line) {
-  return line.starts_with(R"({"raft")") || line.starts_with(R"({ "raft")");
-}
+inline constexpr std::string_view refusal_mark = "failed soon after deterministic mode had refused";
+inline constexpr std::string_view role_restart_mark = "; restarting it";  // ends a line of the roles' supervisor
 
 }  // namespace ordeal::harness

@@ -11,8 +11,6 @@
 #include <charconv>
 #include <deque>
 
-#include "harness/record/logs/log_marks.h"
-
 namespace ordeal::harness {
 namespace {
 
@@ -122,7 +120,31 @@ std::optional<RaftLine> match_rule(const RaftLineRule& rule, const RE2& pattern,
   return line;
 }
 
+// The position of an event's key `raft`; npos: the line has none. Ordinary lines have that key too, as in
+// {"raft":{"heartbeat":50}} or {"level":"info","raft":"enabled"}.
+std::size_t find_event_key(std::string_view line) {
+  constexpr std::string_view key = R"("raft")";
+  for (std::size_t at = line.find(key); at != line.npos; at = line.find(key, at + 1)) {
+    std::string_view rest = line.substr(at + key.size());
+    const std::size_t quote = rest.find_first_not_of(": \t");
+    if (quote == rest.npos || rest.find(':') > quote) continue;
+    if (rest[quote] != '"') {
+      if (line.ends_with('}') || rest[quote] == '{') continue;
+      return at;  // other output has interrupted it
+    }
+    rest.remove_prefix(quote + 1);
+    const bool is_known = std::ranges::count(checker::raft_event_formats, rest.substr(0, rest.find('"')),
+                                             &checker::RaftEventFormat::name) > 0;
+    if (is_known || line.find('}', at) == line.npos || line.find_first_not_of("{ ") == at) return at;
+  }
+  return line.npos;
+}
+
 }  // namespace
+
+bool is_raft_event(std::string_view line) {
+  return line.starts_with('{') && find_event_key(line) != line.npos;
+}
 
 struct RaftLineParser::State {
   std::vector<RaftLineRule> rules;
@@ -131,15 +153,25 @@ struct RaftLineParser::State {
   json::monotonic_resource memory{buffer.data(), buffer.size()};
   json::parser parser;
 
-  RaftLine parse_json(std::string_view text) {
-    RaftLine line;
-    parser.reset(&memory);
-    memory.release();
-    boost::system::error_code error;
-    parser.write(text, error);
-    if (error) return {.error = "invalid JSON: " + error.message(), .may_be_cut = true};
-    RaftFieldReader(line).read(parser.release().as_object());
-    return line;
+  // The event is the innermost object around its key. Other text may precede and follow it.
+  RaftLine parse_json(std::string_view text, std::size_t key) {
+    constexpr int max_attempts = 8;
+    std::size_t begin = key;
+    for (int attempt = 0; attempt < max_attempts && (begin = text.substr(0, begin).rfind('{')) != text.npos;
+         ++attempt) {
+      parser.reset(&memory);
+      memory.release();
+      boost::system::error_code error;
+      const std::size_t end = begin + parser.write_some(text.substr(begin), error);
+      if (error || end <= key) continue;
+      if (find_event_key(text.substr(end)) != text.npos) return {.error = "the line has several events"};
+      const json::value fields = parser.release();
+      if (!fields.as_object().contains("raft")) break;
+      RaftLine line;
+      RaftFieldReader(line).read(fields.as_object());
+      return line;
+    }
+    return {.error = "invalid JSON", .may_be_cut = true};
   }
 };
 
@@ -151,10 +183,7 @@ RaftLineParser::RaftLineParser(const std::vector<RaftLineRule>& rules) : state_(
 RaftLineParser::~RaftLineParser() = default;
 
 std::optional<RaftLine> RaftLineParser::parse(std::string_view line) {
-  if (is_raft_event(line)) return state_->parse_json(line);
-  // Ignoring an event after other text could make a vote or an entry seem to be missing.
-  if (const std::size_t begin = line.find(R"({"raft":)"); begin != line.npos)
-    return state_->parse_json(line.substr(begin));
+  if (const std::size_t key = find_event_key(line); key != line.npos) return state_->parse_json(line, key);
   for (std::size_t i = 0; i < state_->rules.size(); ++i) {
     if (auto found = match_rule(state_->rules[i], state_->patterns[i], line)) return found;
   }

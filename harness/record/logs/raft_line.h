@@ -20,6 +20,9 @@ struct RaftLine {
   std::string group{};      // if the node belongs to several
 };
 
+// Whether the line is an event in JSON, which is data for a check and no message for a person. Any thread.
+bool is_raft_event(std::string_view line);
+
 class RaftLineParser {
  public:
   explicit RaftLineParser(const std::vector<RaftLineRule>& rules);

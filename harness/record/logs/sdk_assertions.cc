@@ -2,8 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <re2/re2.h>
+#include <unistd.h>
 #include <algorithm>
+#include <atomic>
 #include <boost/json/parse.hpp>
+#include <cstring>
 #include <set>
 #include <utility>
 
@@ -94,11 +98,31 @@ std::vector<fs::path> sdk_output_files(const fs::path& node_folder) {
   std::error_code missing;
   for (const fs::directory_entry& entry : fs::directory_iterator(node_folder, missing)) {
     const std::string name = entry.path().filename();
-    if (name.starts_with("antithesis-") && name.ends_with(".jsonl") && entry.is_regular_file(missing))
+    if (name.starts_with("antithesis-") && name.ends_with(".jsonl") &&
+        fs::is_regular_file(entry.symlink_status(missing)))
       files.push_back(entry.path());
   }
-  std::ranges::sort(files, {}, [](const fs::path& file) { return std::pair(file.native().size(), file.native()); });
+  std::ranges::sort(files, [](const fs::path& a, const fs::path& b) { return ::strverscmp(a.c_str(), b.c_str()) < 0; });
   return files;
+}
+
+fs::path new_sdk_command_file(const fs::path& node_folder) {
+  static std::atomic<int> commands = 0;
+  return node_folder / fmt::format("antithesis-0-{}-{}.jsonl", ::getpid(), ++commands);
+}
+
+void finish_sdk_command(const fs::path& file, std::string& output) {
+  static const RE2 banner("(?m)^Assertion output will be sent to: .*\n");
+  std::error_code ignored;
+  if (fs::is_symlink(file, ignored)) fs::remove(file, ignored);
+  for (const fs::path& of_process : sdk_output_files(file.parent_path())) {
+    if (of_process != file && !of_process.stem().native().starts_with(file.stem().native() + "-")) continue;
+    RE2::GlobalReplace(&output, banner, "");
+    SdkAssertions found;
+    std::uint64_t max_bytes = 16 << 20;
+    SdkFileReader(of_process, found).read(max_bytes);
+    if (found.failures.empty() && found.unread.empty()) fs::remove(of_process, ignored);
+  }
 }
 
 SdkAssertions read_sdk_assertions(const fs::path& run, std::uint64_t max_bytes) {

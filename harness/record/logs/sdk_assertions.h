@@ -1,9 +1,9 @@
 // Reads the assertions that a program with the Antithesis SDK writes to the file in ANTITHESIS_SDK_LOCAL_OUTPUT. Any
 // thread.
 //
-// The SDK truncates its file, so each start of a node gets a new one. The files are beside the node's logs: disk faults
-// do not reach them, and a container sees them. The SDK reports each assertion when it is declared (in instrumented
-// builds), when it first holds, and when it first fails.
+// The SDK truncates its file, so each start of a node gets a new one, and so does each command. The files are beside
+// the node's logs: disk faults do not reach them, and a container sees them. The SDK reports each assertion when it is
+// declared (in instrumented builds), when it first holds, and when it first fails.
 
 #pragma once
 
@@ -19,6 +19,10 @@ inline constexpr const char* sdk_output_variable = "ANTITHESIS_SDK_LOCAL_OUTPUT"
 
 std::filesystem::path sdk_output_file(const std::filesystem::path& node_folder, int start);
 std::vector<std::filesystem::path> sdk_output_files(const std::filesystem::path& node_folder);  // oldest first
+
+// For a setup step, action or probe. Probes run often, so the file is kept only if an assertion has failed.
+std::filesystem::path new_sdk_command_file(const std::filesystem::path& node_folder);
+void finish_sdk_command(const std::filesystem::path& file, std::string& output);  // also removes the SDK's banner
 
 struct FailedSdkAssertion {
   std::string node, message;

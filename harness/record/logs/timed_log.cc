@@ -115,4 +115,13 @@ void read_timed_log(const std::filesystem::path& file, const LogTiming& timing,
   reader.flush();
 }
 
+std::uint64_t last_line_before_cutoff(const std::filesystem::path& file, const LogTiming& timing) {
+  std::uint64_t last = UINT64_MAX;
+  if (!timing.cutoff) return last;
+  read_timed_log(file, timing, [&](const LogLine& line) {
+    if (line.time >= *timing.cutoff) last = std::min<std::uint64_t>(last, line.number - 1);
+  });
+  return last;
+}
+
 }  // namespace ordeal::harness

@@ -13,6 +13,7 @@
 #include <chrono>
 #include <filesystem>
 #include <functional>
+#include <optional>
 
 #include "harness/record/results/log_line.h"
 #include "harness/record/results/run_samples.h"
@@ -27,10 +28,13 @@ struct LogTiming {
   std::chrono::nanoseconds ready{0};  // until then, the cluster was starting
   bool clock_faults = false;          // so samples are more reliable than timestamps
   RunSamples samples{};
+  std::optional<std::chrono::nanoseconds> cutoff{};  // checks ignore what may have been written from then on
 };
 
 // `file` is nodes/NAME/FILE. Visits the lines in order; their topic is `harness`, `startup` or `other`.
 void read_timed_log(const std::filesystem::path& file, const LogTiming& timing,
                     const std::function<void(LogLine&)>& visit);
+
+std::uint64_t last_line_before_cutoff(const std::filesystem::path& file, const LogTiming& timing);
 
 }  // namespace ordeal::harness

@@ -51,7 +51,8 @@ class BytePattern {
 };
 
 constexpr const char* credential_name_pattern =
-    R"((?i:(?:[\w.-]*(?:password|passwd|passphrase|(?:require|store|key|db|root|admin|ssh)pass|(?-i:[a-z]Pass)|)"
+    R"((?i:(?:[\w.-]*(?:(?:password|passwd|passphrase|(?-i:SECRET|TOKEN|API_KEY))(?:[-_.][a-z0-9]+){0,2}|)"
+    R"((?:require|store|key|db|root|admin|ssh)pass|(?-i:[a-z]Pass)|)"
     R"([-_.](?:pass|pwd?)|(?:master|cli_)auth|secret|token|cookie|authorization|bearer|credentials?|)"
     R"((?:api|access|secret|private|master|encryption|signing|auth|license|account|shared|admin|app)[-_.]?key)|)"
     R"((?:\b|\\n)(?:pass|pw|x-[\w-]*(?:key|auth)))(?:[-_.]?(?:base|hash|value|\d+))?))";
@@ -59,7 +60,11 @@ constexpr const char* credential_name_pattern =
 bool is_credential_name(std::string_view name) {
   static const BytePattern credential(credential_name_pattern);
   static const BytePattern toggle(R"((?i)-*(no|skip|use|ask|allow|enable|disable|without|max|min)[-_].*)");
-  return credential.matches(name) && !toggle.matches(name);
+  static const BytePattern property(
+      R"((?i).*(pass\w*|secret|token|key)[-_.](\w+[-_.])?(file|path|dir|ur[il]|env|stdin|command|name|type|mode|method|format|policy|)"
+      R"(class|provider|plugin|algorithm|encryption|length|size|count|rate|limit|cost|rounds|iterations|ttl|timeout|)"
+      R"(lifetime|interval|expir\w*|ms|seconds|days|check|auth\w*|required|enabled?|txt|conf|json|ya?ml|py|go|rs|java|cc?)\b.*)");
+  return credential.matches(name) && !toggle.matches(name) && !property.matches(name);
 }
 
 bool mixes_letters_and_digits(std::string_view value) {
@@ -177,6 +182,11 @@ std::vector<std::string_view> find_credentials(std::string_view text, TextSyntax
       R"(-cli\b[^\n]*?[ "']-a["', ]+([^\s"',\]]+)|)"
       R"(\b(?:AUTH|auth-pass)["', ]+(?:[\w-]+["', ]+)?([^\s"',\]\\]+)["']?(?:[\]\r\n\\]|$)|)"
       R"(-----BEGIN [A-Z ]*PRIVATE KEY-----([^-]*))");
+  // The value is on the next line of YAML, or in a field `value` beside the name.
+  static const BytePattern detached(
+      fmt::format(R"((?m)({})(?::[ \t]*[>|][-+]?\s*\n[ \t]+(.+)|:\s*\n[ \t]+["']?([^\s:"'#-][^\s:"']*)["'\r]*$|)"
+                  R"((?:["']|</\w+>|\n)[\s,]*[<"']?value["']?\s*[>:=]\s*["']?([^\n<"']+)))",
+                  credential_name_pattern));
   constexpr std::size_t longest_value = 16 << 10;
   std::vector<std::string_view> found;
   const auto add = [&](std::string_view value) {
@@ -186,6 +196,10 @@ std::vector<std::string_view> find_credentials(std::string_view text, TextSyntax
     const std::string_view before(text.data(), groups[0].data());
     add(value_after_name(before, groups[1], groups[2], text.substr(before.size() + groups[0].size(), longest_value),
                          syntax));
+  });
+  detached.for_each_match(text, [&](const std::vector<std::string_view>& groups) {
+    if (syntax == TextSyntax::settings && is_credential_name(groups[1]))
+      std::for_each(groups.begin() + 2, groups.end(), add);
   });
   placed.for_each_match(
       text, [&](const std::vector<std::string_view>& groups) { std::for_each(groups.begin() + 1, groups.end(), add); });

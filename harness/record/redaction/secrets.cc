@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 #include <unistd.h>
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <cctype>
@@ -19,12 +20,14 @@ namespace {
 struct RedactorAccess {
   std::unique_lock<std::mutex> lock;
   Redactor& locked;
+  std::vector<std::string>& kept_in_files;
 };
 
 RedactorAccess process_redactor() {
   static std::mutex mutex;
   static Redactor redactor;
-  return {std::unique_lock(mutex), redactor};
+  static std::vector<std::string> kept_in_files;
+  return {std::unique_lock(mutex), redactor, kept_in_files};
 }
 
 bool is_whole_word_at(std::string_view text, std::size_t at, std::string_view word) {
@@ -96,6 +99,28 @@ std::string Redactor::redact(std::string_view text, TextSyntax syntax, bool keep
   return result;
 }
 
+std::string Redactor::with_numbered_secrets(std::string_view text) const {
+  static const re2::RE2 within_counter(R"re((index|term|count)"?[:= ]+"?\d*$)re");
+  std::multimap<std::size_t, std::string> by_size;  // a secret may contain a shorter one
+  for (const auto& [form, size] : forms_) by_size.emplace(form.size(), form);
+  for (const std::string& secret : ambiguous_) by_size.emplace(secret.size(), secret);
+  const std::string masked = redact(text);
+  std::string result = masked;
+  int number = 0;
+  for (const auto& [size, form] : by_size) {
+    std::string mask = fmt::format("1{:0{}}", ++number, size - 1);
+    mask.erase(0, mask.size() - size);
+    for (std::size_t at = text.find(form); at != text.npos; at = text.find(form, at + 1)) {
+      if (masked.compare(at, size, std::string(size, mask_)) != 0) continue;
+      const std::string before(text.substr(0, at).substr(at - std::min<std::size_t>(at, 32)));
+      const bool is_coincidence =
+          form.find_first_not_of("0123456789") == form.npos && re2::RE2::PartialMatch(before, within_counter);
+      result.replace(at, size, is_coincidence ? form : mask);
+    }
+  }
+  return result;
+}
+
 void add_secret(const std::string& value) {
   process_redactor().locked.add_secret(value);
 }
@@ -115,13 +140,23 @@ std::string without_credentials(std::string_view text, TextSyntax syntax) {
   return result;
 }
 
-void redact_file(const std::filesystem::path& path) {
+void keep_in_files(const std::vector<std::string>& texts) {
+  process_redactor().kept_in_files = texts;
+}
+
+void redact_file(const std::filesystem::path& path, bool numbers_secrets) {
   constexpr std::size_t step = 1 << 20, longest_name = 256;
   const std::size_t longest = process_redactor().locked.longest();
   if (longest == 0) return;
+  const std::vector<std::string> kept = process_redactor().kept_in_files;
   const os::Descriptor file = os::open_file(path, O_RDWR | O_NOFOLLOW);
   for (std::uint64_t at = 0; at < file.size(); at += step) {
-    const std::string bytes = file.read_at(at, step + longest_name + longest), clean = redacted(bytes);
+    const std::string bytes = file.read_at(at, step + longest_name + longest);
+    std::string clean = numbers_secrets ? process_redactor().locked.with_numbered_secrets(bytes) : redacted(bytes);
+    for (const std::string& text : kept) {
+      for (std::size_t found = bytes.find(text); found != bytes.npos; found = bytes.find(text, found + 1))
+        clean.replace(found, text.size(), text);
+    }
     if (clean != bytes && ::pwrite(file.get(), clean.data(), clean.size(), static_cast<off_t>(at)) < 0) return;
   }
 }

@@ -30,6 +30,9 @@ class Redactor {
 
   // Without `keep_size`, an escaped secret becomes as long as the secret itself.
   std::string redact(std::string_view text, TextSyntax syntax = TextSyntax::settings, bool keep_size = true) const;
+  // For Raft events, in which a secret may identify a server or a group. Each secret becomes another number
+  // of its own length, such as 10000002, so that the events stay well formed and equal names stay equal.
+  std::string with_numbered_secrets(std::string_view text) const;
   bool has_ambiguous_secret(std::string_view text) const;  // as a whole word
   std::size_t longest() const { return longest_; }         // of all forms; 0: there is no secret
 
@@ -53,7 +56,10 @@ std::string redacted(std::string_view text);
 // Also overwrites what only this text reveals as a credential, such as a session token in a response.
 std::string without_credentials(std::string_view text, TextSyntax syntax = TextSyntax::settings);
 
+// redact_file() leaves these texts, such as log alarms, which the target file shows anyway.
+void keep_in_files(const std::vector<std::string>& texts);
+
 // Redacts a file in place, so that later commands, which do not know the secrets, can quote it. Ignores errors.
-void redact_file(const std::filesystem::path& path);
+void redact_file(const std::filesystem::path& path, bool numbers_secrets = false);
 
 }  // namespace ordeal::harness

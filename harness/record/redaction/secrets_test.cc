@@ -11,22 +11,38 @@ namespace ordeal::harness {
 namespace {
 
 TEST(Redaction, HidesUndeclaredCredentials) {
-  for (const std::string text :
-       {"db --password=abc --id=1", "db --pass abc x", "requirepass abc\nport 1", R"({"api_key": "abc", "key": "7"})",
-        "GET /7?token=abc&stale (Authorization: Bearer abc)", "pg://me:abc@n1:5432/db", "https://token:abc@n1/",
-        "me:abc@tcp(n1)/db", "DB_PASS=abc SECRET_KEY_BASE=abc db", "<password>abc</password>", "Password=abc;Port=1",
-        "\xff\r\nX-Api-Key: abc\r\n", "CREATE USER me PASSWORD 'abc'", "curl -u me:abc n1", "AUTH me abc",
-        "-----BEGIN EC PRIVATE KEY-----abc-----END"})
+  for (const std::string text : {"db --password=abc --id=1",
+                                 "db --pass abc x",
+                                 "requirepass abc\nport 1",
+                                 R"({"api_key": "abc", "key": "7"})",
+                                 "GET /7?token=abc&stale (Authorization: Bearer abc)",
+                                 "pg://me:abc@n1:5432/db",
+                                 "https://token:abc@n1/",
+                                 "me:abc@tcp(n1)/db",
+                                 "DB_PASS=abc SECRET_KEY_BASE=abc db",
+                                 "<password>abc</password>",
+                                 "Password=abc;Port=1",
+                                 "\xff\r\nX-Api-Key: abc\r\n",
+                                 "CREATE USER me PASSWORD 'abc'",
+                                 "curl -u me:abc n1",
+                                 "AUTH me abc",
+                                 "DB_PASSWORD_ADMIN=abc",
+                                 "password: >-\n  abc\nport: 1",
+                                 "token:\n  abc\n",
+                                 "<name>ssl.password</name><value>abc</value>",
+                                 "- name: DB_PASSWORD\n  value: abc",
+                                 "-----BEGIN EC PRIVATE KEY-----abc-----END"})
     EXPECT_EQ(without_credentials(text), boost::replace_all_copy(text, "abc", "***"));
   EXPECT_EQ(without_credentials("password = a b&c # d\ntoken='a b'"), "password = ***** # d\ntoken='***'");
   EXPECT_EQ(without_credentials("token expired\ntoken=abc", TextSyntax::prose), "token expired\ntoken=***");
 }
 
 TEST(Redaction, KeepsOtherSettings) {
-  for (const char* text : {"--no-password db --token-ttl=5 http://n1:80", "--auth-token=simple --password --verbose",
-                           "authorization: enabled", "--secret /etc/key --private-key tls/key.pem", "bypass=all",
-                           "--password=${password} --token $TOKEN", "vault token create", "GET /token HTTP/1.1",
-                           "# the password is optional", "proxy_pass http://n1;"})
+  for (const char* text :
+       {"--no-password db --token-ttl=5 http://n1:80", "--auth-token=simple --password --verbose",
+        "authorization: enabled", "--secret /etc/key --private-key tls/key.pem", "bypass=all",
+        "password_encryption=md5 SECRET_NAME=db", "secret:\n  name: db", "--password=${password} --token $TOKEN",
+        "vault token create", "GET /token HTTP/1.1", "# the password is optional", "proxy_pass http://n1;"})
     EXPECT_EQ(without_credentials(text), text);
 }
 
@@ -75,6 +91,20 @@ TEST(Redaction, GivesEscapedFormsTheSameReplacement) {
 TEST(Redaction, LeavesNoPartOfASecretAtACut) {
   add_secret("cut-in-two");
   EXPECT_EQ(without_middle("a cut-in-two 000041", 8), "a **[... 11 bytes omitted ...]0041");
+}
+
+TEST(Redaction, KeepsRaftEventsWellFormedAndTheirServersDistinct) {
+  Redactor redactor;
+  for (const char* id : {"482751", "482752"}) redactor.add_secret(id);
+  EXPECT_EQ(redactor.with_numbered_secrets(R"({"id":482751,"for":482752,"by":482751,"index":482751})"),
+            R"({"id":100001,"for":100002,"by":100001,"index":482751})");
+}
+
+TEST(Redactor, NumbersAmbiguousSecretsOnlyWhereItWouldMaskThem) {
+  Redactor redactor;
+  redactor.add_credentials({"7", "4711", "4712"});
+  EXPECT_EQ(redactor.with_numbered_secrets("token=4711 token=4712 token=7 port=4711"),
+            "token=1002 token=1003 token=1 port=4711");
 }
 
 }  // namespace

@@ -38,7 +38,8 @@ TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
   expect_all_described<Results>(
       "verdict plan target seed started zero_unix_ns repeat_command folder load_began_ns load_ended_ns ended_ns "
       "findings other_keys operations errors latencies_of_ok longest_stall_ns faults exits suspects seen_online frozen "
-      "build coverage fingerprint overloaded_ns leader_inferred_from last_step_line firewall broken_rule");
+      "build coverage fingerprint overloaded_ns leader_inferred_from last_step_line firewall broken_rule "
+      "other_fingerprints");
   expect_all_described<OutcomeCounts>("ok fail info");
   expect_all_described<FaultCounts>("injected with_effect");
   expect_all_described<Latencies>("p50_ns p99_ns max_ns");
@@ -146,7 +147,8 @@ TEST(ResultsJson, IsLaidOutForPeopleAndDiff) {
   "leader_inferred_from": [],
   "last_step_line": 0,
   "firewall": "",
-  "broken_rule": null
+  "broken_rule": null,
+  "other_fingerprints": {}
 }
 )");
 }

@@ -287,6 +287,7 @@ std::string to_summary(const Results& results, const std::string& report_path, b
   write_frozen(page, results);
   page.gap();
   if (!results.fingerprint.empty()) page.line(label("fingerprint") + for_terminal(results.fingerprint));
+  for (const auto& [other, sentence] : results.other_fingerprints) page.line(label("") + for_terminal(other));
   if (!report_path.empty()) page.line(label("report") + for_terminal(report_path));
   if (!results.repeat_command.empty()) page.line(label("repeat") + for_terminal(results.repeat_command));
   page.line(label("exit code") + std::to_string(static_cast<int>(exit_code_of(results.verdict))));

@@ -11,7 +11,7 @@ namespace ordeal::harness {
 
 std::string promise_words(std::string_view check) {
   using Words = std::pair<std::string_view, std::string_view>;
-  constexpr std::array<Words, 21> table = {{
+  constexpr std::array<Words, 23> table = {{
       {"linearizable",
        "Each operation takes effect atomically between its invocation and completion, so a read returns the latest "
        "value."},
@@ -33,6 +33,8 @@ std::string promise_words(std::string_view check) {
       {"convergence", "Every member catches up with the others after all faults are healed."},
       {"availability", "Writes succeed whenever a majority of nodes is running and connected."},
       {"log-alarms", "No node logs a crash or data corruption."},
+      {"final-write", "Every group accepts a write after all faults are healed."},
+      {"sanitizers", "The target has no data race, memory error or undefined behavior."},
       {"assertions", "The assertions in the code of the target hold."},
       {"exits", "No node exits unexpectedly."},
       {"steady-leader", "A healthy leader is not deposed."},

@@ -173,6 +173,16 @@ std::vector<checker::Quorum> ClusterClients::other_quorums() const {
   return quorums;
 }
 
+std::vector<GroupState> ClusterClients::listed_groups() const {
+  return session_.cluster().group_watch().listed_groups();
+}
+
+std::future<checker::Event> ClusterClients::send_to(const checker::Group& group, const script::Call& call) {
+  script::Call placed = call;
+  placed.key = group.keys.place(call.key);
+  return steps_->spawn(steps_->unrecorded(placed, options_for(call)));
+}
+
 ClientOptions ClusterClients::options_for(const script::Call& call) const {
   ClientOptions options{.client = session_.target().client,
                         .node = entry_for(call.at),

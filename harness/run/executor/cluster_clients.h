@@ -32,6 +32,8 @@ class ClusterClients final : public Clients {
   std::future<KeyReading> read(const nemesis::Node& node, const std::string& key) override;
   LocalReads read_locally(const nemesis::Nodes& nodes) override;
   std::vector<checker::Quorum> other_quorums() const override;
+  std::vector<GroupState> listed_groups() const override;
+  std::future<checker::Event> send_to(const checker::Group& group, const script::Call& call) override;
 
   Load* load() { return load_.get(); }  // nullptr: the script has none
 

@@ -29,6 +29,15 @@ using IndexGoals = std::map<std::string, std::pair<std::int64_t, nemesis::Node>>
 constexpr std::chrono::seconds quiet_catch_up{1};
 constexpr std::int64_t convergence_marker = 2;  // no other probe writes this value
 
+const std::vector<std::string> index_fields{"commit_index", "applied_index"};
+
+void raise_goals(const nemesis::Node& node, const NodeView& view, const std::vector<std::string>& fields,
+                 IndexGoals& goals) {
+  for (const std::string& field : fields) {
+    if (const auto index = reported_index(view, field)) goals[field] = std::max(goals[field], {*index, node});
+  }
+}
+
 bool is_pending(const MemberProgress& member) {
   return member.state == MemberState::behind || member.state == MemberState::unresponsive;
 }
@@ -66,6 +75,53 @@ MemberProgress compare_values(const nemesis::Node& node, const nemesis::Node& re
 }  // namespace
 
 std::vector<MemberProgress> Executor::await_convergence() const {
+  std::vector<MemberProgress> progress = await_group_under_test();
+  std::ranges::move(await_other_groups(), std::back_inserter(progress));
+  for (const Role& role : target_.roles) {
+    if (role.votes && role.nodes.size() > 1 && role.name != target_.group)
+      progress.push_back({"role " + role.name, MemberState::unobservable, "it is not the group under test"});
+  }
+  return progress;
+}
+
+// Returns only what has not converged.
+std::vector<MemberProgress> Executor::await_other_groups() const {
+  if (!target_.groups) return {};
+  const nemesis::Nodes failed = failed_nodes();
+  std::map<std::string, IndexGoals> goals;  // by group
+  std::map<std::string, checker::Group> lagging;
+  const auto write = [&] {
+    return Observation{.holds = std::ranges::all_of(
+                           lagging, [&](const auto& one) { return try_write(1, &one.second).holds == true; })};
+  };
+  return await_members(script_.settings.recovery_within + faults_.remaining_tcp_backoff(), write, [&] {
+    std::vector<MemberProgress> progress;
+    std::set<std::string> uncompared;
+    lagging.clear();
+    for (auto& [group, quorums, views] : clients_.listed_groups()) {
+      if (group.is_under_test || group.members.size() < 2) continue;
+      if (!goals.contains(group.name)) {
+        for (const nemesis::Node& node : group.members) raise_goals(node, views[node], index_fields, goals[group.name]);
+      }
+      for (const nemesis::Node& node : group.members) {
+        const MemberProgress member = compare_indexes(node, views[node], goals[group.name]);
+        if (member.state == MemberState::behind && !failed.contains(node) && can_write_to(group) &&
+            are_healthy(quorums)) {
+          progress.push_back({node, member.state, fmt::format("in group {}, {}", group.name, member.detail)});
+          lagging[group.name] = group;
+        } else if (member.state != MemberState::converged) {
+          uncompared.insert(group.name);
+        }
+      }
+    }
+    if (!uncompared.empty())
+      progress.push_back({counted(uncompared.size(), "other group"), MemberState::unobservable,
+                          "a member has failed or lists no index, or the keys are unknown"});
+    return progress;
+  });
+}
+
+std::vector<MemberProgress> Executor::await_group_under_test() const {
   const nemesis::Nodes failed = failed_nodes();
   nemesis::Nodes members;
   std::vector<MemberProgress> progress;
@@ -109,18 +165,16 @@ bool Executor::reports_state_hash(const nemesis::Node& node) const {
 }
 
 std::vector<MemberProgress> Executor::await_indexes(const nemesis::Nodes& members, Duration timeout) const {
-  std::vector<std::string> fields{"commit_index", "applied_index"};
+  std::vector<std::string> fields = index_fields;
   std::erase_if(fields, [this](const std::string& field) { return !reports(target_, field); });
   IndexGoals goals;
   nemesis::Nodes responded;  // only a member's first response raises the goals, which must not keep moving
-  return await_members(timeout, 1, [&] {
+  const auto write = [this] { return try_write(); };
+  return await_members(timeout, write, [&] {
     std::map<std::string, NodeView> views;
     if (!fields.empty()) views = environment_.status.query(members, /*status=*/true, /*metrics=*/false);
     for (const auto& [node, view] : views) {
-      if (!view.silent.empty() || !responded.insert(node).second) continue;
-      for (const std::string& field : fields) {
-        if (const auto index = reported_index(view, field)) goals[field] = std::max(goals[field], {*index, node});
-      }
+      if (view.silent.empty() && responded.insert(node).second) raise_goals(node, view, fields, goals);
     }
     std::vector<MemberProgress> progress;
     for (const nemesis::Node& node : members) progress.push_back(compare_indexes(node, views[node], goals));
@@ -130,8 +184,9 @@ std::vector<MemberProgress> Executor::await_indexes(const nemesis::Nodes& member
 
 // The marker shows a member that is behind even if the sample of keys does not.
 std::vector<MemberProgress> Executor::await_local_reads(const nemesis::Nodes& members, Duration timeout) const {
-  try_write(convergence_marker);
-  return await_members(timeout, convergence_marker, [&] {
+  const auto write = [this] { return try_write(convergence_marker); };
+  write();
+  return await_members(timeout, write, [&] {
     const LocalReads reads = clients_.read_locally(members);
     // The reference has the marker, and as many members as possible agree with it.
     const auto rank = [&](const auto& one) {
@@ -146,7 +201,7 @@ std::vector<MemberProgress> Executor::await_local_reads(const nemesis::Nodes& me
   });
 }
 
-std::vector<MemberProgress> Executor::await_members(Duration timeout, std::int64_t written,
+std::vector<MemberProgress> Executor::await_members(Duration timeout, const std::function<Observation()>& write,
                                                     const std::function<std::vector<MemberProgress>()>& compare) const {
   const Time began = now();
   Time next_write = began + std::min<Duration>(quiet_catch_up, timeout / 3);
@@ -154,7 +209,7 @@ std::vector<MemberProgress> Executor::await_members(Duration timeout, std::int64
   poll(timeout, [&] {
     const bool all_respond = std::ranges::count(progress, MemberState::unresponsive, &MemberProgress::state) == 0;
     if (now() >= next_write && (all_respond || now() - began > timeout / 2))
-      next_write = try_write(written).holds == true ? Scheduler::never : now() + quiet_catch_up;
+      next_write = write().holds == true ? Scheduler::never : now() + quiet_catch_up;
     progress = compare();
     return Observation{.holds = std::ranges::none_of(progress, is_pending)};
   });

@@ -13,6 +13,7 @@
 
 #include "checker/groups/topology.h"
 #include "harness/cluster/clients/client.h"
+#include "harness/cluster/groups/group_watch.h"
 #include "harness/cluster/probes/resource_usage.h"
 #include "harness/record/events/recorder.h"
 #include "harness/run/executor/scheduler.h"
@@ -37,6 +38,7 @@ struct Environment {
   std::function<void(const std::string&)> log = [](const std::string&) {};  // any thread
   std::function<ResourceUsage(const nemesis::Node&)> resources{};
   std::function<void(const std::vector<nemesis::Point>&)> save_points = [](const auto&) {};  // as in points_file.h
+  std::function<void()> before_corruption = [] {};                                           // any thread
 };
 
 struct BulkCounts {
@@ -78,6 +80,9 @@ class Clients {
 
   // What a write of the probe key needs besides a majority of the group under test.
   virtual std::vector<checker::Quorum> other_quorums() const { return {}; }
+  virtual std::vector<GroupState> listed_groups() const { return {}; }
+  // Like send() for a call that is not recorded, but with its key moved into this group instead of that under test.
+  virtual std::future<checker::Event> send_to(const checker::Group&, const script::Call& call) { return send(call); }
   // A recorded, linearizable read on a new connection.
   virtual std::future<KeyReading> read(const nemesis::Node& node, const std::string& key) = 0;
   // These reads follow no redirect and stay out of the history. The load must have stopped.

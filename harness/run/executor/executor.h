@@ -18,6 +18,7 @@
 #include "harness/run/executor/outcome.h"
 #include "harness/run/executor/progress.h"
 #include "harness/run/executor/resource_watch.h"
+#include "harness/spec/script/reserved_keys.h"
 #include "harness/spec/script/script.h"
 #include "harness/spec/target/target.h"
 
@@ -48,6 +49,7 @@ class Executor {
   void finish();  // heals all faults, waits for open requests, and settles unfinished membership changes
   bool accepts_writes() const { return try_write().holds == true; }
   std::vector<MemberProgress> await_convergence() const;  // call it after finish(), once the load has stopped
+  FinalWrites await_final_writes() const;                 // call it after that, since a write may free a stuck follower
 
  private:
   using Time = Scheduler::Time;
@@ -130,13 +132,18 @@ class Executor {
   nemesis::Nodes failed_nodes() const;
   nemesis::Nodes healthy_voters() const;
   nemesis::Nodes committed_voters() const;
-  Observation try_write(std::int64_t value = 1) const;
+  Observation try_write(std::int64_t value = 1, const checker::Group* group = nullptr,
+                        std::string_view key = probe_key) const;
+  bool can_write_to(const checker::Group& group) const;
+  bool are_healthy(const std::vector<checker::Quorum>& quorums) const;
 
   // convergence.cc
   std::vector<MemberProgress> await_indexes(const nemesis::Nodes& members, Duration timeout) const;
   std::vector<MemberProgress> await_local_reads(const nemesis::Nodes& members, Duration timeout) const;
-  std::vector<MemberProgress> await_members(Duration timeout, std::int64_t written,
+  std::vector<MemberProgress> await_members(Duration timeout, const std::function<Observation()>& write,
                                             const std::function<std::vector<MemberProgress>()>& compare) const;
+  std::vector<MemberProgress> await_group_under_test() const;
+  std::vector<MemberProgress> await_other_groups() const;
   bool reports_state_hash(const nemesis::Node& node) const;
 
   Time now() const { return environment_.scheduler.now(); }
@@ -162,7 +169,8 @@ class Executor {
   std::optional<ResourceWatch> resources_;  // from the first step that needs it
   Bindings bindings_;
   std::optional<SavedState> saved_;
-  bool on_course_ = true;  // every step so far has reached its state
+  std::optional<std::string> unhealed_;  // what finish() could not undo
+  bool on_course_ = true;                // every step so far has reached its state
   std::map<std::string, FaultId> named_faults_;
   std::map<FaultId, const script::Step*> background_faults_;            // those that begin or end in the background
   std::map<std::string, std::shared_future<checker::Event>> requests_;  // sent and not yet received

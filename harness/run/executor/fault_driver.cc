@@ -317,6 +317,7 @@ void FaultDriver::inject_one(FaultId id, const nemesis::Aim& aim, Time start, st
     return record(fault, Phase::skipped, {.note = aim.why_none.empty() ? "no known leader" : aim.why_none},
                   std::nullopt);
   }
+  if (std::holds_alternative<nemesis::CorruptFile>(fault.step.fault)) environment_.before_corruption();
   fault.aim = aim;
   fault.injected_at = now();
   if (fault.step.duration) fault.heal_at = start + *fault.step.duration;

@@ -67,11 +67,8 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   possible_voters.insert(doubtful_.begin(), doubtful_.end());
   for (const auto& [node, request] : faults_.roster().open_requests) possible_voters.insert(node);
   const auto majority = [&] {
-    for (const checker::Quorum& quorum : clients_.other_quorums()) {
-      const auto is_healthy = [failed = failed_nodes()](const nemesis::Node& node) { return !failed.contains(node); };
-      if (!dropped.empty() || std::cmp_less(std::ranges::count_if(quorum.nodes, is_healthy), quorum.size))
-        return nemesis::Nodes();
-    }
+    const std::vector<checker::Quorum> others = clients_.other_quorums();
+    if (!others.empty() && (!dropped.empty() || !are_healthy(others))) return nemesis::Nodes();
     // However the undecided changes end, the voters are among these nodes.
     const bool all_are_healthy = !has_active_fault() && faults_.damaged().empty() && faults_.roster().joining.empty() &&
                                  std::ranges::includes(environment_.cluster.running(), possible_voters);
@@ -120,6 +117,58 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   return outcome(StepEnd::missed, serves);
 }
 
+FinalWrites Executor::await_final_writes() const {
+  const Duration timeout =
+      std::max<Duration>(script_.settings.recovery_within, service_bound_) + faults_.remaining_tcp_backoff();
+  const std::string no_quorum = "too few of its voters are running with intact files and a settled membership";
+  FinalWrites writes{.excuse = unhealed_.value_or("")};
+  if (connected_majority(voters(), failed_nodes(), {}).empty() || !are_healthy(clients_.other_quorums()))
+    writes.excuse = no_quorum;
+  if (const std::string why = why_not_able(target_.client, "write", ""); !why.empty()) {
+    writes.not_checked = {"no write was sent after the load, because the client " + why};
+    return writes;
+  }
+  const auto accepts = [&](const checker::Group* group) {
+    const Observation write = poll(timeout, [&] {
+      // Some targets accept only integers as keys, which is all that a plan's load needs.
+      Observation named = try_write(1, group);
+      return named.holds == true || group != nullptr ? named : try_write(1, nullptr, "999999999");
+    });
+    if (write.holds == true) {
+      ++writes.accepted;
+      return true;
+    }
+    writes.failure =
+        fmt::format("no write{} succeeded within {} after all faults were healed ({})",
+                    group != nullptr ? " to group " + group->name : "", duration_text(timeout), write.seen);
+    return false;
+  };
+  std::uint64_t without_keys = 0;
+  for (const auto& [group, quorums, views] : clients_.listed_groups()) {
+    if (!can_write_to(group)) {
+      ++without_keys;
+    } else if (!accepts(&group)) {
+      writes.excuse = unhealed_.value_or(are_healthy(quorums) ? "" : no_quorum);
+      return writes;
+    }
+  }
+  if (without_keys > 0)
+    writes.not_checked = {counted(without_keys, "group") + " with unknown keys may have received no write"};
+  if (writes.accepted == 0) accepts(nullptr);
+  return writes;
+}
+
+bool Executor::can_write_to(const checker::Group& group) const {
+  return why_not_able(target_.client, "write", "").empty() &&
+         group.keys.contains(group.keys.place(std::string(probe_key)));
+}
+
+bool Executor::are_healthy(const std::vector<checker::Quorum>& quorums) const {
+  std::vector<nemesis::Node> healthy = environment_.cluster.nodes();
+  for (const nemesis::Node& node : failed_nodes()) std::erase(healthy, node);
+  return std::ranges::all_of(quorums, [&](const checker::Quorum& quorum) { return quorum.is_met_by(healthy); });
+}
+
 nemesis::Nodes Executor::voters() const {
   const nemesis::Roster roster = faults_.roster();
   nemesis::Nodes voters;
@@ -164,11 +213,14 @@ nemesis::Nodes Executor::committed_voters() const {
 
 // Holds if a write succeeds at any node. The leader is tried alone first, since every entry brings the next snapshot
 // closer, which may free a stuck follower.
-Observation Executor::try_write(std::int64_t value) const {
+Observation Executor::try_write(std::int64_t value, const checker::Group* group, std::string_view key) const {
+  const auto request = [&](const script::Call& one) {
+    return group != nullptr ? clients_.send_to(*group, one) : send(one);
+  };
   // The key is never read, so the writes can stay out of the history.
   script::Call call{.at = {},
                     .f = "write",
-                    .key = std::string(probe_key),
+                    .key = std::string(key),
                     .value = value,
                     .timeout = service_bound_ / 2,
                     .recorded = false};
@@ -178,11 +230,11 @@ Observation Executor::try_write(std::int64_t value) const {
   script::Call first = call;
   first.at = environment_.cluster.leader().value_or(environment_.cluster.nodes().front());
   first.timeout = call.timeout / 5;
-  if (send(first).get().type == checker::EventType::ok) return {.holds = true};
+  if (request(first).get().type == checker::EventType::ok) return {.holds = true};
   std::map<nemesis::Node, std::future<checker::Event>> responses;
   for (const nemesis::Node& node : environment_.cluster.nodes()) {
     call.at = node;
-    responses[node] = send(call);
+    responses[node] = request(call);
   }
   Observation observed{.holds = false};
   for (auto& [node, response] : responses) {

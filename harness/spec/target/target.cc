@@ -306,6 +306,8 @@ void describe_target(Keys& keys, Target& target) {
                                     "[Log messages](#log-alarms) that fail the run", {.former = "log_alarms"})) {
     for (const Setting& item : items_or_none_of(*alarms, example_of_alarms)) Keys::read(item, alarm);
   }
+  keys.add("sanitizers", target.checks_sanitizers, a_boolean(),
+           "Whether a [sanitizer report](checks.md#sanitizers) fails the run");
   keys.add("raft-events", target.raft_events, a_section<RaftEventsSpec>(describe_raft_events),
            "Where the nodes report [Raft events](raft-events.md)");
   keys.add_section("disk", bound_to(describe_disk, target), "[Settings for disk faults](#disk)");

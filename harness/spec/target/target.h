@@ -189,9 +189,10 @@ struct Target {
   GrowthAllowance growth{};
   std::optional<RaftEventsSpec> raft_events{};
   Knobs knobs;
-  PromisesByRead promises{};                           // only what is weaker than linearizable or strict-serializable
-  std::vector<std::string> log_alarms;                 // texts that a healthy node never writes to its output ...
-  std::vector<std::string> log_alarm_patterns{};       // ... and regular expressions (RE2) for such texts
+  PromisesByRead promises{};                      // only what is weaker than linearizable or strict-serializable
+  std::vector<std::string> log_alarms;            // texts that a healthy node never writes to its output ...
+  std::vector<std::string> log_alarm_patterns{};  // ... and regular expressions (RE2) for such texts
+  bool checks_sanitizers = true;
   std::vector<nemesis::CorruptibleFiles> corruptible;  // what corrupt-file may damage
   // The target assumes that syncing any file makes names safe (nemesis/inject/disk/undo_log.h).
   bool journaled_names = false;
@@ -223,7 +224,9 @@ std::filesystem::path find_target(const std::string& name, const std::filesystem
 // was there. `${here}` is replaced by the folder of the file that contains it.
 struct TargetFile {
   Target target;
-  std::string yaml;  // the complete text, which needs no other file
+  std::string yaml;      // the complete text, which needs no other file
+  std::string source{};  // the file and its bases, with ${here}, and without comments or a measured calibration
+  std::filesystem::path directory{};  // the value of ${here}
 };
 TargetFile load_target_file(const std::string& name, const std::filesystem::path& config_directory);
 Target load_target(const std::string& name, const std::filesystem::path& config_directory);

@@ -68,6 +68,7 @@ struct Document {
   YamlNode root;
   std::string text;       // of the file itself
   bool composed = false;  // `text` lacks parts that come from other files
+  std::string source{};   // as in TargetFile
 };
 
 Document read_document(const std::string& name, const fs::path& config_directory, int bases);
@@ -86,7 +87,9 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
   const bool is_path = name.find('/') != std::string::npos || name.ends_with(".yaml");
   if (is_path && fs::path(name).is_relative()) name = (file.parent_path() / name).string();
   if (is_path && name.find('/') == std::string::npos) name = "./" + name;
-  YamlNode base = read_document(name, config_directory, bases + 1).root;
+  Document inherited = read_document(name, config_directory, bases + 1);
+  document.source += inherited.source;
+  YamlNode& base = inherited.root;
   const std::optional<YamlNode> words = taken(document.root, "extra-args");
   // A calibration describes one program with its arguments.
   if (words || find(document.root, "command") != nullptr || find(document.root, "binary") != nullptr)
@@ -107,6 +110,7 @@ Document read_document(const std::string& name, const fs::path& config_directory
   const fs::path file = find_target(name, config_directory);
   Document document{.root = {}, .text = read_input_file(file, "target")};
   document.root = with_current_names(parse_document(document.text, file.string()), target_shape());
+  document.source = document_yaml(document.root) + target_and_group(name, config_directory).second;
   if (document.text.find(here) != std::string::npos) {
     replace_here(document.root, fs::absolute(file).lexically_normal().parent_path());
     document.composed = true;
@@ -130,7 +134,10 @@ fs::path find_target(const std::string& name, const fs::path& config_directory) 
 
 TargetFile load_target_file(const std::string& name, const fs::path& config_directory) {
   Document document = read_document(name, config_directory, 0);
-  TargetFile file{.target = parse_target(document.root), .yaml = std::move(document.text)};
+  TargetFile file{.target = parse_target(document.root),
+                  .yaml = std::move(document.text),
+                  .source = std::move(document.source),
+                  .directory = fs::absolute(find_target(name, config_directory)).lexically_normal().parent_path()};
   if (document.composed) file.yaml = document_yaml(document.root);
   return file;
 }

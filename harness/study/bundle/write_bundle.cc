@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 #include <set>
 
+#include "harness/cluster/nodes/start_log.h"
 #include "harness/record/directory/archive.h"
 #include "harness/record/directory/recorded_run.h"
 #include "harness/record/directory/scratch_directory.h"
@@ -139,7 +140,7 @@ bool has_redacted_logs(const RunDirectory& run) {
 void stage_evidence(const RunDirectory& run, const PortableTarget& target, BundleStage& stage,
                     std::vector<std::string>& notes) {
   static const re2::RE2 evidence(
-      R"([\w-]+\.(jsonl?|yaml|log|html|xml|svg|csv)(\.zst)?|nodes/\w+/(std(out|err)\.log|(starts|antithesis-\d+)\.jsonl))");
+      R"([\w-]+\.(jsonl?|yaml|log|html|xml|svg|csv)(\.zst)?|nodes/\w+/(std(out|err)\.log|(starts|antithesis-[\d-]+)\.jsonl))");
   const bool has_safe_logs = !target.captures || has_redacted_logs(run);
   if (!has_safe_logs)
     notes.emplace_back("The logs are not included, because the run did not remove captured secrets from them.");
@@ -177,6 +178,27 @@ void stage_target(const PortableTarget& target, const RunDirectory& staged, Bund
                     fs::perm_options::add);
     written.target_files.push_back(file);
   }
+}
+
+// Secrets are recognized by their names, which cannot be complete.
+std::vector<std::string> settings_to_review(const RunDirectory& staged, const Target& target,
+                                            const PortableTarget& portable) {
+  std::set<std::string> settings;
+  const auto add = [&](const auto& owner) {
+    for (const auto& [name, value] : owner.environment) settings.insert("$" + name);
+    for (const NodeFile& file : owner.files) settings.insert(fs::path(file.path).filename());
+  };
+  add(target);
+  std::ranges::for_each(target.roles, add);
+  for (const NodeStart& start : load_starts(staged.path())) {
+    for (const auto& [name, value] : start.environment) settings.insert("$" + name);
+    for (const auto& [path, text] : start.files) settings.insert(fs::path(path).filename());
+  }
+  for (const auto& [name, file] : portable.files) {
+    if (syntax_of_file(file, "") == TextSyntax::settings) settings.insert(name);
+  }
+  settings.insert("target.yaml");
+  return {settings.begin(), settings.end()};
 }
 
 // The original report links to files that the bundle lacks.
@@ -240,10 +262,13 @@ WrittenBundle write_bundle(const RunDirectory& run, const BundleOptions& options
   restage_reports(staged, archive, stage);
   if (const auto& files = stage.files_with_ambiguous_secrets(); !files.empty())
     written.notes.push_back(ambiguous_secret_note(files));
-  boost::json::array notes;
+  written.to_review = settings_to_review(staged, recorded.test.target.target, target);
+  boost::json::array notes, to_review;
+  for (const std::string& name : written.to_review) to_review.emplace_back(valid_utf8(name));
   for (const std::string& note : written.notes) notes.emplace_back(valid_utf8(note));
-  stage.write(bundle_manifest,
-              boost::json::serialize(boost::json::object{{"format", bundle_format}, {"notes", notes}}) + "\n");
+  stage.write(bundle_manifest, boost::json::serialize(boost::json::object{
+                                   {"format", bundle_format}, {"notes", notes}, {"to_review", to_review}}) +
+                                   "\n");
 
   Issue issue = read_issue(staged);
   if (options.campaign_replays.runs > 0)

@@ -25,8 +25,9 @@ struct BundleOptions {
 struct WrittenBundle {
   std::string issue;
   std::vector<std::filesystem::path> target_files;
-  std::vector<std::string> notes;  // what was left out or changed
-  std::vector<std::string> hints;  // how the sender can improve the issue
+  std::vector<std::string> notes;        // what was left out or changed
+  std::vector<std::string> hints;        // how the sender can improve the issue
+  std::vector<std::string> to_review{};  // the configuration files and environment variables in the bundle
 };
 
 // Replaces the archive in one step. Throws ConfigError if the run did not fail or is too large.

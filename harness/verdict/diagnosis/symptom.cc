@@ -13,8 +13,8 @@ std::string symptom_of(const Results& results) {
   if (fingerprint.empty()) return "";
   const std::string check = fingerprint.substr(0, fingerprint.find('/'));
   const checker::CheckKind kind = checker::check_kind(check);
-  const bool is_outage = results.verdict == checker::Verdict::unavailable &&
-                         (kind == liveness || kind == availability || kind == steps || kind == convergence);
+  const bool is_outage = kind == liveness || kind == availability || kind == convergence || kind == final_write ||
+                         (kind == steps && results.verdict == checker::Verdict::unavailable);
   // A crash explains an outage or an alarm, but no inconsistency.
   const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected);
   if (crash != results.exits.end() && (is_outage || kind == exits || kind == log_alarms))

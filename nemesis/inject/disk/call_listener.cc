@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "nemesis/inject/disk/disk_filter.h"
+#include "nemesis/inject/disk/node_call.h"
 #include "nemesis/inject/disk/watched_calls.h"
 
 namespace ordeal::nemesis {
@@ -77,9 +78,11 @@ void CallListener::receive_simulated() {
 
 void CallListener::handle(const seccomp_notif& call) const {
   const auto thread = static_cast<pid_t>(call.pid);
+  const std::optional<OpenedFile> opened = opened_file_of(thread, call.data);
+  if (opened && handlers_.before_open) handlers_.before_open(*opened);
   if (call.data.arch == native && std::ranges::count(exec_calls, call.data.nr) > 0) {
-    handlers_.before_exec(thread);
-  } else {
+    if (handlers_.before_exec) handlers_.before_exec(thread);
+  } else if (!opened || (handlers_.disk_call ? rule_of(call.data) != nullptr : opened->writes)) {
     if (handlers_.observe) handlers_.observe(thread, call.data);
     if (handlers_.disk_call) return handlers_.disk_call(call);
   }

@@ -10,6 +10,7 @@
 #include <optional>
 #include <thread>
 
+#include "nemesis/inject/disk/call_paths.h"
 #include "os/descriptor.h"
 #include "simulator/guest/guest.h"
 
@@ -23,7 +24,8 @@ class CallListener {
     std::function<void(pid_t thread)> before_exec{};        // execve continues when this returns
     // Sees each call before `disk_call` does. Without that handler, it sees only renames and opens for writing.
     std::function<void(pid_t thread, const seccomp_data&)> observe{};
-    bool with_reads = false;  // only with `disk_call`
+    std::function<void(const OpenedFile&)> before_open{};  // only with `observe`
+    bool with_reads = false;                               // only with `disk_call`
   };
 
   explicit CallListener(Handlers handlers);  // throws std::runtime_error

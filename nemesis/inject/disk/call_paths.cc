@@ -5,6 +5,7 @@
 #include <linux/fs.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <system_error>
 
 #include "nemesis/inject/disk/call_memory.h"
@@ -26,16 +27,18 @@ std::optional<fs::path> canonical_for(pid_t thread, const fs::path& directory) {
   return error ? std::nullopt : std::optional(canonical);
 }
 
+// Empty: the call will fail.
+fs::path absolute_argument(pid_t thread, int directory, std::uint64_t address) {
+  const std::string text = read_text(thread, address).value_or("");
+  if (text.empty() || text.starts_with('/')) return text;
+  const auto base =
+      link_target(directory == AT_FDCWD ? fmt::format("/proc/{}/cwd", thread) : proc_descriptor(thread, directory));
+  return base ? *base + '/' + text : "";
+}
+
 std::optional<fs::path> path_of_argument(pid_t thread, int folder, std::uint64_t address) {
-  std::string text = read_text(thread, address).value_or("");
-  if (text.empty()) return std::nullopt;
-  if (!text.starts_with('/')) {
-    const auto base =
-        link_target(folder == AT_FDCWD ? fmt::format("/proc/{}/cwd", thread) : proc_descriptor(thread, folder));
-    if (!base) return std::nullopt;
-    text = *base + '/' + text;
-  }
-  fs::path path = fs::path(text).lexically_normal();
+  fs::path path = absolute_argument(thread, folder, address).lexically_normal();
+  if (path.empty()) return std::nullopt;
   if (!path.has_filename()) path = path.parent_path();  // for a path that ends with a slash
   const std::optional<fs::path> parent = canonical_for(thread, path.parent_path());
   if (!parent) return std::nullopt;  // the call will fail
@@ -43,6 +46,18 @@ std::optional<fs::path> path_of_argument(pid_t thread, int folder, std::uint64_t
 }
 
 }  // namespace
+
+std::optional<OpenedFile> opened_file_of(pid_t thread, const seccomp_data& call) {
+  const auto rule = std::ranges::find(watched_calls, call.nr, &WatchedCall::number);
+  const bool opens = rule != watched_calls.end() && rule->kind == CallKind::open && rule->first.bits != 0;
+  if (call.arch != native || (!opens && std::ranges::count(exec_calls, call.nr) == 0)) return std::nullopt;
+  const bool has_directory = call.nr == __NR_openat || call.nr == __NR_execveat;
+  const int flags = opens ? low_word(call.args[rule->first.argument]) : O_RDONLY;
+  return OpenedFile{
+      thread,
+      absolute_argument(thread, has_directory ? low_word(call.args[0]) : AT_FDCWD, call.args[has_directory ? 1 : 0]),
+      (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0, (flags & O_APPEND) != 0};
+}
 
 std::optional<Paths> paths_of(pid_t thread, const seccomp_data& call) {
   const auto at = [&](int folder, std::size_t argument) {

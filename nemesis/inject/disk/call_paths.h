@@ -22,6 +22,14 @@ struct Paths {
 };
 std::optional<Paths> paths_of(pid_t thread, const seccomp_data& call);
 
+// A file that a thread is about to open or execute.
+struct OpenedFile {
+  pid_t thread = 0;
+  std::filesystem::path path;  // absolute, but with its links
+  bool writes = false, appends = false;
+};
+std::optional<OpenedFile> opened_file_of(pid_t thread, const seccomp_data& call);  // nullopt: it is another call
+
 // Whether the path is the directory or lies below it. Both must be canonical.
 inline bool is_within(const std::string& path, const std::filesystem::path& directory) {
   const std::string& prefix = directory.native();

@@ -66,10 +66,10 @@ constexpr void add_rule(Program& program, const WatchedCall& call) {
 }
 
 constexpr void add_rule_in(FilterScope scope, Program& program, WatchedCall call) {
+  if (scope.opens && call.kind == CallKind::open) call.first = {};
   if (scope.disk) {
     if (call.kind != CallKind::harmless && (call.kind != CallKind::read || scope.reads)) add_rule(program, call);
   } else if (scope.opens && (call.kind == CallKind::open || call.kind == CallKind::rename)) {
-    if (call.first.bits != 0) call.first.bits |= O_ACCMODE;  // the writes themselves are not seen
     add_rule(program, call);
   }
 }
@@ -87,7 +87,7 @@ constexpr Program make_program(FilterScope scope) {
 #endif
   for (const int number : exec_calls) {
     program.add(unless_equal(static_cast<unsigned>(number), 1));
-    program.add(answer(scope.exec ? SECCOMP_RET_USER_NOTIF : SECCOMP_RET_ALLOW));
+    program.add(answer(scope.exec || scope.opens ? SECCOMP_RET_USER_NOTIF : SECCOMP_RET_ALLOW));
   }
   // First the rules with conditions, whose calls are mostly let through. For calls that are always let through, the
   // kernel caches the answer and does not run the filter again.

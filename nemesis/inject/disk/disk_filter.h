@@ -14,7 +14,7 @@ struct FilterScope {
   bool disk = true;
   bool exec = false;   // without `disk`, a failure to install the filter is ignored: clock faults report what they miss
   bool reads = false;  // only with `disk`
-  bool opens = false;  // without `disk`: renames, and opens for writing; ignored before Linux 5.19
+  bool opens = false;  // all opens, executions and renames; alone, it is ignored before Linux 5.19
   std::int64_t channel = 0;  // in a simulation, where the calls go
 };
 

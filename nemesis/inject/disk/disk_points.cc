@@ -30,6 +30,15 @@ std::string without_numbers(const std::string& path) {
   return result;
 }
 
+std::vector<std::filesystem::path> changed_paths(pid_t thread, const seccomp_data& call) {
+  if (const std::optional<Paths> named = paths_of(thread, call)) return {named->path, named->from};
+  const auto path_of = [&](int descriptor) { return link_target(proc_descriptor(thread, descriptor)).value_or(""); };
+  if (kind_of(call) != CallKind::submit) return {path_of(descriptor_of(call))};
+  std::vector<std::filesystem::path> paths;
+  for (const Submission& one : submissions_of(thread, call)) paths.emplace_back(path_of(one.descriptor));
+  return paths;
+}
+
 // Empty: the call changes nothing in the directory.
 std::string name_of_point(pid_t thread, const seccomp_data& call, const std::filesystem::path& directory) {
   using enum CallKind;
@@ -39,15 +48,10 @@ std::string name_of_point(pid_t thread, const seccomp_data& call, const std::fil
   const CallKind kind = kind_of(call);
   if (kind == sync_all || kind == sync_mapping) return "sync";
   if (!verbs.contains(kind)) return "";
-  int descriptor = descriptor_of(call);
-  if (kind == submit) {
-    const std::vector<Submission> submissions = submissions_of(thread, call);
-    if (submissions.empty()) return "";
-    descriptor = submissions.front().descriptor;
+  for (const std::filesystem::path& path : changed_paths(thread, call)) {
+    if (is_within(path, directory)) return verbs.at(kind) + ' ' + without_numbers(path.lexically_relative(directory));
   }
-  const std::filesystem::path path = descriptor >= 0 ? link_target(proc_descriptor(thread, descriptor)).value_or("")
-                                                     : paths_of(thread, call).value_or(Paths()).path.native();
-  return is_within(path, directory) ? verbs.at(kind) + ' ' + without_numbers(path.lexically_relative(directory)) : "";
+  return "";
 }
 
 }  // namespace

@@ -91,6 +91,9 @@ CallKind kind_of(const seccomp_data& call) {
 }
 
 int descriptor_of(const seccomp_data& call) {
+  using enum CallKind;
+  if (const CallKind kind = kind_of(call); kind == open || kind == create || kind == remove || kind == rename)
+    return -1;
   switch (call.nr) {
     case __NR_truncate:
     case __NR_sync:

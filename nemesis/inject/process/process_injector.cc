@@ -232,6 +232,7 @@ bool ProcessInjector::end_program(const Node& node, const std::string& name, Fin
   const auto [processes, supervised] = cluster_.program(node, name);
   if (processes.empty()) return false;
   if (!supervised) cluster_.expect_exit(node);  // the node may end with it, and is started again in any case
+  cluster_.expect_kill(node, processes);
   signal_all(node, processes, SIGKILL);
   const auto deadline = steady_clock::now() + exit_bound;
   const auto is_there = [](pid_t process) { return state_of(process) != ProcessState::gone; };
