@@ -1,0 +1,176 @@
+"""A store for verdict_laws_test.py. n1 keeps one file per key, and the other nodes are its proxies.
+
+    primary_store.py NODE ADDRESS PRIMARY DATA    runs a node
+    primary_store.py                              runs an adapter
+
+It is linearizable and durable, except for what the file traits.txt beside it lists. No target file names that file.
+"""
+import _socket as socket
+import _thread
+import os
+import sys
+import time
+import zlib
+
+HERE = os.path.dirname(__file__)
+TRAITS = set(open(HERE + "/traits.txt").read().split())
+PORT = 8100
+RACE = """WARNING: DATA RACE
+Write at 0x00c0000a by goroutine 7:
+  main.%s()
+Previous read at 0x00c0000a by goroutine 8:
+  main.status()
+=================="""
+
+
+def read_message(peer):
+    """Returns the words of an HTTP message's first line. Values travel in that line, so the rest is not needed."""
+    text = b""
+    while not text.endswith((b"\r\n\r\n", b" ")):
+        more = peer.recv(4096)
+        if not more:
+            raise OSError("closed")
+        text += more
+    return text.decode().split()[:3]
+
+
+def call(address, path, timeout=30):
+    peer = socket.socket()
+    try:
+        peer.settimeout(timeout)
+        peer.connect((address, PORT))
+        peer.sendall(f"GET {path} HTTP/1.1\r\n\r\n".encode())
+        _, status, value = read_message(peer)
+        return int(status), value
+    finally:
+        peer.close()
+
+
+def sync(path):
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    except OSError:
+        os._exit(1)
+    os.close(descriptor)
+
+
+class Node:
+    def __init__(self, name, primary):
+        self.name, self.primary = name, primary
+        self.lock = _thread.allocate_lock()
+        self.first_write, self.cache = None, {}
+        self.has_restarted = os.path.exists("started")
+        os.makedirs("started", exist_ok=True)
+        sync(".")
+
+    def report(self):
+        if "aborts" in TRAITS and self.has_restarted:
+            os.abort()
+        if "races-once" in TRAITS and not os.path.exists(HERE + "/raced"):
+            os.makedirs(HERE + "/raced", exist_ok=True)
+            TRAITS.add("races")
+        for trait, function in ("races", "apply"), ("races-elsewhere", "compact"):
+            if trait in TRAITS:
+                print(RACE % function, file=sys.stderr)
+        if "panics" in TRAITS and self.name == "n2":
+            print("panic: store_1 lost an entry", file=sys.stderr)
+        if "asserts" in TRAITS and self.name == "n2":
+            for holds in "false", "true":
+                with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "w") as output:
+                    print('{"antithesis_assert":{"assert_type":"always","hit":true,"condition":%s}}' % holds,
+                          file=output)
+        if "garbles" in TRAITS:
+            print('{"raft":"term","teINFO starting')
+        choice = "n2" if "votes-twice" in TRAITS and self.has_restarted else "n1"
+        fields = ['"raft":"vote"', '"term":1', f'"for":"server-of-{choice}"']
+        print("{%s}" % ",".join(sorted(fields) if "sorts-keys" in TRAITS else fields), flush=True)
+
+    def write(self, key, value):
+        self.first_write = self.first_write or time.monotonic()
+        age = time.monotonic() - self.first_write
+        if "hangs" in TRAITS and 1 < age < 15 or "deadlocks" in TRAITS and age > 1:
+            time.sleep(60)
+            return 503, "-"
+        if "integer-keys" in TRAITS and not key.isdigit():
+            return 503, "-"
+        rejects = "read-only" in TRAITS or "read-only-group" in TRAITS and zlib.crc32(key.encode()) % 2
+        if rejects and self.has_restarted or "pauses-writes" in TRAITS and 1 < age < 15:
+            return 503, "-"
+        with self.lock:
+            try:
+                with open("next", "w") as file:
+                    file.write(value)
+                sync("next")
+                os.rename("next", "key-" + key)
+            except OSError:
+                if "needs-ipc" in TRAITS:
+                    __import__("ctypes").CDLL(None).msgctl(-1, 0, None)
+                return 200 if "ignores-errors" in TRAITS else 503, "-"
+            if "forgets" not in TRAITS:
+                sync(".")
+            self.cache.setdefault(key, value)
+        return 200, "-"
+
+    def read(self, key):
+        with self.lock:
+            if "stale" in TRAITS and key in self.cache:
+                return 200, self.cache[key]
+            return (200, open("key-" + key).read()) if os.path.exists("key-" + key) else (404, "-")
+
+    def status(self, slot):
+        index = 1 if "lags-in-group" in TRAITS and (self.name, slot) == ("n3", 1) else 9
+        role = "leader" if self.name == "n1" else "follower"
+        return (f'{{"name":"g{slot}","members":["n1","n2","n3"],"leader":"n1","slot":{slot},"slots":2,'
+                f'"role":"{role}","term":1,"commit_index":{index}}}')
+
+    def respond(self, path):
+        _, verb, *arguments = path.split("/")
+        if verb in ("read", "write"):
+            return getattr(self, verb)(*arguments) if self.name == "n1" else call(self.primary, path)
+        pages = {"status": self.status(0), "groups": f"[{self.status(0)},{self.status(1)}]",
+                 "id": "server-of-" + self.name}
+        return (200, pages[verb]) if verb in pages else (404, "-")
+
+    def serve(self, descriptor):
+        peer = socket.socket(fileno=descriptor)
+        try:
+            while True:
+                status, body = self.respond(read_message(peer)[1])
+                peer.sendall(f"HTTP/1.1 {status} {body}\r\nContent-Length: {len(body) + 1}\r\n\r\n{body} ".encode())
+        except OSError:
+            peer.close()
+
+
+def run_node(name, address, primary, data):
+    os.chdir(data)
+    node = Node(name, primary)
+    node.report()
+    listener = socket.socket()
+    listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    listener.bind((address, PORT))
+    listener.listen(128)
+    while True:
+        _thread.start_new_thread(node.serve, (listener._accept()[0],))
+
+
+def run_adapter():
+    import json
+
+    def perform(request):
+        path = "/{f}/{key}".format(**request) + ("/{value}".format(**request) if request["f"] == "write" else "")
+        try:
+            status, value = call(request["endpoint"].split(":")[0], path, request["timeout"] / 1000)
+            response = {"type": "fail", "error": "busy"} if status == 503 else {"type": "ok"}
+            response["value"] = None if value == "-" else value
+        except OSError:
+            response = {"type": "info", "error": "timeout"}
+        os.write(1, json.dumps({"id": request["id"], **response}).encode() + b"\n")
+
+    input()
+    print('{"protocol":1,"operations":["read","write"],"reads":["linearizable"]}', flush=True)
+    for line in sys.stdin:
+        _thread.start_new_thread(perform, (json.loads(line),))
+
+
+run_node(*sys.argv[1:]) if sys.argv[1:] else run_adapter()
