@@ -338,6 +338,12 @@ class Runs(Project):
             self.simulate(code, self.scenario(write(1)))
             self.expect(code, "scenario", self.scenario(write(1)))
 
+    def test_an_assertion_counts_if_its_file_is_created_exclusively(self):
+        line = json.dumps({"antithesis_assert": {"assert_type": "always", "hit": True, "condition": False}})
+        agent = sidecar(f"set -C; echo '{line}' >$ANTITHESIS_SDK_LOCAL_OUTPUT; exec sleep 9999")
+        self.target(roles={"store": {"count": 1}, "agent": agent})
+        self.simulate(1, self.scenario(write(1)), says="assertions:")
+
     def test_a_bundle_lists_its_settings_and_a_regression_test_gets_its_own_file(self):
         self.build("forgets")
         self.target(environment={"JOIN_PHRASE": "unrecognized"}, files={"site.xml": "<a/>"})

@@ -53,10 +53,13 @@ std::optional<OpenedFile> opened_file_of(pid_t thread, const seccomp_data& call)
   if (call.arch != native || (!opens && std::ranges::count(exec_calls, call.nr) == 0)) return std::nullopt;
   const bool has_directory = call.nr == __NR_openat || call.nr == __NR_execveat;
   const int flags = opens ? low_word(call.args[rule->first.argument]) : O_RDONLY;
+  const bool writes = (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0;
+  // The observer may redirect a write with a link to a new file, which these calls would not follow.
+  if (writes && (flags & (O_CREAT | O_EXCL)) != O_CREAT) return std::nullopt;
   return OpenedFile{
       thread,
       absolute_argument(thread, has_directory ? low_word(call.args[0]) : AT_FDCWD, call.args[has_directory ? 1 : 0]),
-      (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0, (flags & O_APPEND) != 0};
+      writes, (flags & O_APPEND) != 0};
 }
 
 std::optional<Paths> paths_of(pid_t thread, const seccomp_data& call) {
