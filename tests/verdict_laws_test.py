@@ -239,7 +239,10 @@ class Campaigns(Project):
         test = self.scenario(write(1))
         self.sweep(0, test, "--shard=1/6")
         self.move_checkout()
-        self.sweep(0, test, "--shard=1/6", "--resume", "--budget=1ms", says=r" [1-9]\d* of \d+ disturbances")
+        [journal] = self.root.glob("store/sweeps/*/*.jsonl")
+        results = journal.read_text().split()
+        self.sweep(0, test, "--shard=1/6", "--resume", says=r"^(?!.*has changed).* [1-9]\d* of \d+ disturbances")
+        self.assertEqual([one.read_text().split() for one in self.root.glob("store/sweeps/*/*.jsonl")], [results])
         self.build("forgets")
         self.sweep(1, test, "--shard=1/6", "--resume", says="traits.txt has changed")
 
