@@ -92,14 +92,13 @@ set(fuzz_mutations 4000)  # that a test tries of each reader's seeds
 if(ORDEAL_FULL_TESTS)
   set(fuzz_mutations 40000)
 endif()
-set(test_timeout 300)  # in seconds; it only ends a hung test
+set(test_timeout 1800)  # in seconds; it only ends a hung test, and tests at low priority may wait for all others
 # Sanitizers treble the time that optimising takes, so their builds optimise one step less, and draw fewer inputs.
 if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
   set(CMAKE_CXX_FLAGS_RELEASE "-O1")
   set(quick_to_compile -Og)
   set(quick_to_run -O1)  # GCC 12 crashes at -O3 on headers that were precompiled at -O1
   set(fuzz_mutations 4000)
-  set(test_timeout 1200)
   add_link_options(-no-pie)  # otherwise, each start of ordeal relocates 150 MB of the sanitizers' tables
   if(LLD)
     add_link_options(-fuse-ld=lld)

@@ -241,7 +241,7 @@ ordeal_test(checker_models_test PART_OF checker_test
   SOURCES alike_values_test.cc pipeline/catalogue_test.cc pipeline/exercised_test.cc models/model_test.cc pipeline/guess_test.cc
     models/initial_value_test.cc linearizability/problem/compact_problem_test.cc linearizability/appends/append_order_test.cc linearizability/revisions/revision_order_test.cc
   LINK checker_testing
-  TIMEOUT 600)
+  TIMEOUT ${test_timeout})
 
 ordeal_test(checker_streaming_test PART_OF checker_test
   SOURCES

@@ -7,7 +7,7 @@ if(ORDEAL_FULL_TESTS)
   # Wrong verdicts fail it; slow ones do not.
   add_test(NAME CheckerBench.EveryEngineJudgesGeneratedHistoriesRight
            COMMAND ordeal-checker-bench --class u2k5_1e3 u2k5_1e3_lost c2k5_1e3_i5 c2k5_1e3_bad d2k5_1e3 --repeats 1)
-  set_tests_properties(CheckerBench.EveryEngineJudgesGeneratedHistoriesRight PROPERTIES TIMEOUT 600)
+  set_tests_properties(CheckerBench.EveryEngineJudgesGeneratedHistoriesRight PROPERTIES TIMEOUT ${test_timeout})
 endif()
 
 # ordeal-transactions-bench measures the judge of transactions (`ordeal-transactions-bench --help`).

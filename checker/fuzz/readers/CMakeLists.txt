@@ -34,7 +34,7 @@ function(reader_fuzz suite entry_point)
     ordeal_program(${name}_reader_replay SOURCES ${entry_point} LINK reader_replay)
     add_test(NAME Fuzz.TheReaderOf${suite}SurvivesItsSeedsAndTheirMutations
              COMMAND ${name}_reader_replay ${fuzz_mutations} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
-    set_tests_properties(Fuzz.TheReaderOf${suite}SurvivesItsSeedsAndTheirMutations PROPERTIES TIMEOUT 900)
+    set_tests_properties(Fuzz.TheReaderOf${suite}SurvivesItsSeedsAndTheirMutations PROPERTIES TIMEOUT ${test_timeout})
   endif()
   if(TARGET checker_readers_fuzzed)
     add_executable(${name}_reader_fuzz EXCLUDE_FROM_ALL ${entry_point})
