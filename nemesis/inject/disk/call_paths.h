@@ -28,7 +28,8 @@ struct OpenedFile {
   std::filesystem::path path;  // absolute, but with its links
   bool writes = false, appends = false;
 };
-std::optional<OpenedFile> opened_file_of(pid_t thread, const seccomp_data& call);  // nullopt: it is another call
+// Returns nullopt for other calls, and for a write that needs the file to exist or to be absent.
+std::optional<OpenedFile> opened_file_of(pid_t thread, const seccomp_data& call);
 
 // Whether the path is the directory or lies below it. Both must be canonical.
 inline bool is_within(const std::string& path, const std::filesystem::path& directory) {
