@@ -34,14 +34,14 @@ std::vector<RetentionChange> retention_changes(const std::vector<RunRow>& runs, 
   // One run with a large state takes the space of a thousand reports, so its node data goes first.
   constexpr std::uint64_t large = 256 << 20;
   std::uint64_t total = 0;
-  for (const RunRow& run : runs) total += changes.contains(&run) || run.started < oldest ? 0 : run.bytes;
+  for (const RunRow& run : runs) total += changes.contains(&run) || run.started <= oldest ? 0 : run.bytes;
   for (auto run = runs.rbegin(); run != runs.rend() && total > rules.size; ++run) {
-    const bool is_expendable = run->kept == Kept::all && run->started >= oldest && !newest.contains(&*run);
+    const bool is_expendable = run->kept == Kept::all && run->started > oldest && !newest.contains(&*run);
     if (is_expendable && run->bytes > large && changes.emplace(&*run, Kept::results).second) total -= run->bytes;
   }
   std::uint64_t bytes = 0;
   for (const RunRow& run : runs) {
-    if (run.started < oldest) changes[&run] = Kept::nothing;
+    if (run.started <= oldest) changes[&run] = Kept::nothing;
     if (changes.contains(&run)) continue;  // what is left of it is small
     bytes += run.bytes;
     if (bytes > rules.size && !newest.contains(&run)) changes[&run] = Kept::nothing;

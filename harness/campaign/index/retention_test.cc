@@ -57,5 +57,10 @@ TEST(KeptFolders, BeyondTheSizeLargeRunsLoseTheirDataBeforeAnyReportGoes) {
               UnorderedElementsAre(testing::Pair(7, Kept::results)));
 }
 
+TEST(KeptFolders, ARunThatBeganInTheSecondOfTheCutoffIsRemoved) {
+  const RunRow passed = run(1, "", 5, Kept::results);
+  EXPECT_THAT(changes({passed}, {}, passed.started), UnorderedElementsAre(std::pair(1U, Kept::nothing)));
+}
+
 }  // namespace
 }  // namespace ordeal::harness
