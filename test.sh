@@ -74,10 +74,10 @@ status=0 background=
 if [ "$preset" = tsan ]; then
   set -- --label-exclude one-thread "$@"  # ThreadSanitizer can find nothing in them
 elif [ $# -eq 0 ]; then
-  # The tests that only compute get the CPU time that the other tests leave while they wait.
+  # The tests that only compute give way to those in real time. A still lower priority starves on a busy machine.
   "${ctest[@]}" --show-only >/dev/null  # writes the lists of test cases, which both runs would otherwise do concurrently
   trap 'jobs -pr | xargs -r kill' EXIT
-  nice "${ctest[@]}" -j "$(nproc)" --label-regex one-thread --output-junit "$results/one-thread.xml" \
+  nice -n 5 "${ctest[@]}" -j "$(nproc)" --label-regex one-thread --output-junit "$results/one-thread.xml" \
     >"$results/one-thread.log" 2>&1 &
   background=$!
   set -- --label-exclude one-thread
