@@ -36,6 +36,7 @@ DIMENSIONS = {
     "later": [None, "wipe", "garbles"],
     "keys": [None, "sorts-keys"],
     "captures": [False, True],
+    "alarm": ["store_1 lost an entry", {"matches": "store_1 .* entry"}],  # store_1 is also a password
 }
 
 
@@ -101,7 +102,7 @@ class Project(unittest.TestCase):
             "leader": {"http": URL + "status", "field": "role", "equals": "leader", "term": "term"},
             "disk": {"corruptible": [{"files": "key-*", "kinds": ["bit-flip"]}]},
             "environment": {"DB_PASSWORD": "store_1"},
-            "log-alarms": ["store_1 lost an entry"], "raft-events": {"log": "stdout"}, "client": "http",
+            "raft-events": {"log": "stdout"}, "client": "http",
             "http": {"responses": [{"is": "fail", "status": 503}], "write": {"url": "/write/${key}/${value}"},
                      "read": {"url": "/read/${key}", "value": "text", "responses": [{"is": "absent", "status": 404}]}},
             **keys})
@@ -143,7 +144,7 @@ class Project(unittest.TestCase):
 
 class Property(Project):
     def describe(self, case):
-        keys = {**case.probes, **TOPOLOGIES[case.topology]}
+        keys = {"log-alarms": [case.alarm], **case.probes, **TOPOLOGIES[case.topology]}
         if case.client == "adapter":
             keys.update(client="adapter", adapter=["${here}/launch"], http=None)
         if case.captures:

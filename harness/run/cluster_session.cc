@@ -83,7 +83,6 @@ ClusterSession::ClusterSession(SessionOptions options)
       cluster_(*nodes_),
       machine_(recorder_, options_.hosts != nullptr ? std::nullopt : std::optional(options_.folder.path())),
       control_(target_, cluster_) {
-  keep_in_files(target_.log_alarms);
   target_.client.guide = cluster_.guide();
   target_.client.access = cluster_.access();
 }

@@ -7,18 +7,15 @@
 #include <vector>
 
 #include "harness/record/logs/log_alarms.h"
+#include "harness/record/redaction/secrets.h"
 
 namespace ordeal::harness {
-namespace {
-
-constexpr std::size_t most_alarms = 20;
-
-}  // namespace
 
 checker::Finding check_logs(const Target& target, const RunDirectory& folder, const nemesis::Nodes& damaged,
                             const LogTiming& timing) {
   checker::Finding finding{.check = "log-alarms", .verdict = checker::Verdict::valid};
-  std::vector<LogAlarm> alarms = scan_logs(folder.path(), target.log_alarms, most_alarms, target.log_alarm_patterns);
+  std::vector<LogAlarm> alarms =
+      scan_logs(folder.path(), target.log_alarms, max_alarms_per_node, target.log_alarm_patterns);
   std::map<std::string, std::uint64_t> last_lines;  // by file
   std::erase_if(alarms, [&](const LogAlarm& alarm) {
     if (!last_lines.contains(alarm.file))
@@ -26,10 +23,12 @@ checker::Finding check_logs(const Target& target, const RunDirectory& folder, co
     return alarm.line > last_lines[alarm.file];
   });
   for (LogAlarm& alarm : alarms) {
-    const auto said = [&](const std::string& refusal) { return alarm.text.find(refusal) != std::string::npos; };
+    const auto said = [&](const std::string& refusal) {
+      return alarm.text.find(redacted(refusal)) != std::string::npos;
+    };
     const bool refuses = damaged.contains(alarm.node) && std::ranges::any_of(target.refusals, said);
     if (refuses && alarm.permitted_because.empty()) alarm.permitted_because = "a file was corrupted";
-    if (alarm.permitted_because.empty() || finding.details.size() >= most_alarms) continue;
+    if (alarm.permitted_because.empty() || finding.details.size() >= max_alarms_per_node) continue;
     finding.details.push_back(
         fmt::format("{}:{}: expected because {}: {}", alarm.file, alarm.line, alarm.permitted_because, alarm.text));
   }

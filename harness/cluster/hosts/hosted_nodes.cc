@@ -94,7 +94,8 @@ HostedNodes::HostedNodes(const Target& target, const Hosts& hosts, const std::fi
     : NodeProcesses(target, nodes_on(hosts), binary, run_folder, clock, with_agents(std::move(listeners), hosts),
                     spares, watch_disks),
       hosts_(hosts),
-      clock_(clock) {
+      clock_(clock),
+      alarms_(target.log_alarms, target.log_alarm_patterns) {
   try {
     begin();
   } catch (...) {
@@ -236,7 +237,7 @@ std::vector<nemesis::Node> HostedNodes::stop_all(std::chrono::milliseconds grace
   for (auto& [node, stopped] : stopping) {
     if (stopped.get().number("killed") > 0) killed.push_back(node);
     fetch_data(node);
-    compact_logs(data_folder(node).parent_path());
+    compact_logs(data_folder(node).parent_path(), alarms_);
   }
   return killed;
 }

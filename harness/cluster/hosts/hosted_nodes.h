@@ -19,6 +19,7 @@
 
 #include "harness/cluster/hosts/hosts.h"
 #include "harness/cluster/nodes/node_processes.h"
+#include "harness/record/logs/log_alarms.h"
 
 namespace ordeal::harness {
 
@@ -67,6 +68,7 @@ class HostedNodes final : public NodeProcesses {
 
   const Hosts& hosts_;
   const RunClock clock_;
+  const AlarmMatcher alarms_;
   std::mutex watching_;  // held while a function of the following map is called
   std::map<std::pair<nemesis::Node, std::uint64_t>, std::function<void(const Frame&)>> when_seen_;
 };

@@ -18,7 +18,6 @@
 #include "harness/cluster/nodes/node_processes.h"
 #include "harness/cluster/nodes/start_log.h"
 #include "harness/record/logs/log_limit.h"
-#include "harness/record/logs/sanitizer_reports.h"
 #include "nemesis/inject/clock/node_clock.h"
 #include "nemesis/inject/disk/call_listener.h"
 #include "nemesis/inject/disk/node_disk.h"
@@ -70,8 +69,7 @@ struct NodeProcesses::Node {
 
 struct NodeProcesses::Monitor {
   Monitor(std::vector<std::filesystem::path> node_folders, const Target& target)
-      : logs(std::move(node_folders),
-             AlarmMatcher(with_sanitizer_headers(target.log_alarms), target.log_alarm_patterns)),
+      : logs(std::move(node_folders), AlarmMatcher(target.log_alarms, target.log_alarm_patterns)),
         thread([this] { loop.run(); }) {}
   ~Monitor() {
     loop.stop();

@@ -13,12 +13,15 @@
 #include <cerrno>
 #include <cstring>
 #include <fstream>
+#include <iomanip>
 #include <memory>
 #include <stdexcept>
 #include <string_view>
 
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/redaction/printable.h"
+#include "harness/record/redaction/secrets.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 
@@ -117,7 +120,7 @@ class Scanner {
     constexpr std::size_t shown_before = 100;
     const std::size_t begin = first > shown_before ? first - shown_before : 0;
     const bool cut = begin > 0 || in_pieces_;
-    std::string text = (cut ? "..." : "") + printable(piece.substr(begin));
+    std::string text = (cut ? "..." : "") + printable(redacted(piece).substr(begin));
     if (continues && !text.ends_with("...")) text += "...";
     found_.push_back(
         {.node = {}, .file = {}, .line = line_, .text = std::move(text), .permitted_because = permitted_because_});
@@ -149,6 +152,19 @@ std::vector<LogAlarm> scan_file(const std::filesystem::path& file, Scanner scann
   return scanner.take();
 }
 
+std::filesystem::path stored_alarms_file(std::filesystem::path log) {
+  return log.replace_extension("alarms");
+}
+
+std::vector<LogAlarm> alarms_in_log(const std::filesystem::path& log, Scanner scanner) {
+  std::ifstream stored(stored_alarms_file(log));
+  if (!stored) return scan_file(log, std::move(scanner));
+  std::vector<LogAlarm> alarms;
+  for (LogAlarm alarm; stored >> alarm.line >> std::quoted(alarm.permitted_because) >> std::quoted(alarm.text);)
+    alarms.push_back(alarm);
+  return alarms;
+}
+
 // Puts n2 before n10.
 bool in_order_of_number(const std::string& a, const std::string& b) {
   return a.size() != b.size() ? a.size() < b.size() : a < b;
@@ -168,6 +184,12 @@ AlarmMatcher::AlarmMatcher(const std::vector<std::string>& alarms, const std::ve
   for (const std::string& alarm : alarms)
     if (!alarm.empty()) alarms_.push_back(alarm);
   for (const std::string& pattern : patterns) patterns_.push_back(std::make_shared<re2::RE2>(pattern, re2::RE2::Quiet));
+}
+
+AlarmMatcher AlarmMatcher::with_texts(const std::vector<std::string>& more) const {
+  AlarmMatcher extended = *this;
+  extended.alarms_.insert(extended.alarms_.end(), more.begin(), more.end());
+  return extended;
 }
 
 std::size_t AlarmMatcher::overlap() const {
@@ -207,7 +229,7 @@ std::vector<LogAlarm> scan_logs(const std::filesystem::path& run_folder, const s
     for (const char* name : {standard_error, standard_output}) {
       const std::filesystem::path file = std::filesystem::path("nodes") / node / name;
       if (left == 0 || !std::filesystem::exists(run_folder / file)) continue;
-      for (LogAlarm& alarm : scan_file(run_folder / file, Scanner(matcher, left))) {
+      for (LogAlarm& alarm : alarms_in_log(run_folder / file, Scanner(matcher, left))) {
         alarm.node = node;
         alarm.file = file;
         if (alarm.permitted_because.empty() && left-- == 0) break;
@@ -216,6 +238,18 @@ std::vector<LogAlarm> scan_logs(const std::filesystem::path& run_folder, const s
     }
   }
   return all;
+}
+
+void redact_log(const std::filesystem::path& log, const AlarmMatcher& alarms) {
+  if (!has_secrets() || !std::filesystem::is_regular_file(log) || !std::ifstream(log)) return;
+  const Scanner scanner(alarms, max_alarms_per_node);
+  const std::vector<LogAlarm> original = scan_file(log, scanner);
+  const bool has_raft_events = os::open_file(log).read_at(0, 4096).find(new_server_mark) != std::string::npos;
+  redact_file(log, /*numbers_secrets=*/has_raft_events);
+  if (scan_file(log, scanner) == original) return;
+  std::ofstream stored(stored_alarms_file(log));
+  for (const LogAlarm& alarm : original)
+    stored << alarm.line << ' ' << std::quoted(alarm.permitted_because) << ' ' << std::quoted(alarm.text) << '\n';
 }
 
 }  // namespace ordeal::harness

@@ -15,6 +15,8 @@ class RE2;
 
 namespace ordeal::harness {
 
+inline constexpr std::size_t max_alarms_per_node = 20;
+
 struct LogAlarm {
   std::string node;      // "n1"
   std::string file;      // within the run folder: "nodes/n1/stderr.log"
@@ -30,6 +32,8 @@ struct LogAlarm {
 class AlarmMatcher {
  public:
   AlarmMatcher(const std::vector<std::string>& alarms, const std::vector<std::string>& patterns);
+
+  AlarmMatcher with_texts(const std::vector<std::string>& more) const;
 
   bool empty() const { return alarms_.empty() && patterns_.empty(); }
   std::size_t overlap() const;  // by how many bytes the pieces of a long line must overlap
@@ -50,6 +54,11 @@ class AlarmMatcher {
 // log of many gigabytes, a single huge line or binary junk takes time but no memory. In a line of more than 64 KiB, a
 // match of more than 4 KiB may be missed. Throws if a log cannot be read.
 std::vector<LogAlarm> scan_logs(const std::filesystem::path& run_folder, const std::vector<std::string>& alarms,
-                                std::size_t per_node = 20, const std::vector<std::string>& patterns = {});
+                                std::size_t per_node = max_alarms_per_node,
+                                const std::vector<std::string>& patterns = {});
+
+// Redacts the log of a node that has stopped. A mask can hide an alarm or look like one. In that case the original
+// alarms are stored beside the log, with redacted text, and scan_logs() returns them. Any thread.
+void redact_log(const std::filesystem::path& log, const AlarmMatcher& alarms);
 
 }  // namespace ordeal::harness

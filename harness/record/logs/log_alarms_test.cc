@@ -5,6 +5,7 @@
 
 #include <stdexcept>
 
+#include "harness/record/redaction/secrets.h"
 #include "harness/record/testing/temporary_directory.h"
 
 namespace ordeal::harness {
@@ -175,6 +176,21 @@ TEST(LogAlarms, ALogThatCannotBeReadIsAnError) {
   TemporaryDirectory run;
   std::filesystem::create_directories(run.path() / "nodes/n1/stderr.log");
   EXPECT_THROW(scan_logs(run.path(), alarms), std::runtime_error);
+}
+
+TEST(LogAlarms, RedactionNeitherHidesNorCreatesAnAlarm) {
+  add_secret("kvstore_1");
+  const std::vector<std::string> texts{"***", "kvstore_1 lost"}, patterns{"kvstore_1 .* corrupt"};
+  const TemporaryDirectory run;
+  run.write("nodes/n1/stdout.log", "opened kvstore_1\n");
+  run.write("nodes/n1/stderr.log", "kvstore_1 is fine\nkvstore_1 \"log\" is corrupt\nkvstore_1 lost it\n");
+  for (const char* log : {"nodes/n1/stdout.log", "nodes/n1/stderr.log"})
+    redact_log(run.path() / log, {texts, patterns});
+  EXPECT_THAT(scan_logs(run.path(), texts, 20, patterns),
+              ElementsAre(LogAlarm{"n1", "nodes/n1/stderr.log", 2, "********* \"log\" is corrupt"},
+                          LogAlarm{"n1", "nodes/n1/stderr.log", 3, "********* lost it"}));
+  for (const auto& file : std::filesystem::directory_iterator(run.path() / "nodes/n1"))
+    EXPECT_EQ(content_of(file).find("kvstore_1"), std::string::npos) << file;
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "harness/record/logs/log_marks.h"
+#include "harness/record/logs/sanitizer_reports.h"
 #include "harness/record/logs/sdk_assertions.h"
 #include "harness/record/redaction/secrets.h"
 #include "os/descriptor.h"
@@ -157,12 +158,10 @@ bool copy_trimmed_log(const std::filesystem::path& file, const std::filesystem::
   return false;
 }
 
-void compact_logs(const std::filesystem::path& node_folder) {
+void compact_logs(const std::filesystem::path& node_folder, const AlarmMatcher& alarms) {
   for (const char* name : {standard_output, standard_error}) {
     copy_trimmed_log(node_folder / name, node_folder / name);
-    const bool has_raft_events =
-        os::open_file(node_folder / name).read_at(0, 4096).find(new_server_mark) != std::string::npos;
-    redact_file(node_folder / name, /*numbers_secrets=*/has_raft_events);
+    redact_log(node_folder / name, alarms);
   }
   redact_file(node_folder / starts_file);
   for (const std::filesystem::path& file : sdk_output_files(node_folder)) redact_file(file);
@@ -178,13 +177,14 @@ void LogLimiter::finish() {
   }
   wake_.notify_all();
   thread_.join();
-  for (const std::filesystem::path& folder : folders_) compact_logs(folder);
+  for (const std::filesystem::path& folder : folders_) compact_logs(folder, alarms_);
 }
 
 void LogLimiter::run() {
+  const AlarmMatcher kept = alarms_.with_texts(sanitizer_headers());
   std::vector<LogTrimmer> trimmers;
   for (const std::filesystem::path& folder : folders_) {
-    for (const char* name : {standard_output, standard_error}) trimmers.emplace_back(folder / name, alarms_);
+    for (const char* name : {standard_output, standard_error}) trimmers.emplace_back(folder / name, kept);
   }
   for (bool is_last = false; !is_last;) {
     {

@@ -50,9 +50,10 @@ bool copy_trimmed_log(const std::filesystem::path& file, const std::filesystem::
                       std::uint64_t end_bytes = log_end_bytes);
 
 // Replaces the holes in the output files of a node that has stopped, and redacts secrets. Any thread.
-void compact_logs(const std::filesystem::path& node_folder);
+void compact_logs(const std::filesystem::path& node_folder, const AlarmMatcher& alarms);
 
-// Trims the output files of nodes on a thread of its own, five times a second.
+// Trims the output files of nodes on a thread of its own, five times a second. It keeps the first line of a
+// sanitizer's report like an alarm.
 class LogLimiter {
  public:
   LogLimiter(std::vector<std::filesystem::path> node_folders, AlarmMatcher alarms);

@@ -22,7 +22,7 @@ class SanitizerLogReader {
       : node_(std::move(node)), file_(std::move(file)), reports_(reports) {}
 
   void read(std::string_view bytes) {
-    static const std::vector<std::string> headers = with_sanitizer_headers();
+    static const std::vector<std::string> headers = sanitizer_headers();
     static const RE2 color("\x1b\\[[\\d;]*m");
     ++number_;
     if (bytes.starts_with(harness_mark)) {
@@ -122,9 +122,8 @@ std::vector<SanitizerReport> read_sanitizer_reports(const std::filesystem::path&
   return reports;
 }
 
-std::vector<std::string> with_sanitizer_headers(std::vector<std::string> texts) {
-  texts.insert(texts.end(), {"DATA RACE", "Sanitizer: ", " runtime error: "});
-  return texts;
+std::vector<std::string> sanitizer_headers() {
+  return {"DATA RACE", "Sanitizer: ", " runtime error: "};
 }
 
 void send_sanitizer_reports_to_log(std::map<std::string, std::string>& environment) {

@@ -23,8 +23,8 @@ struct SanitizerReport {
 // The first report of each name, at most 100. Leak reports do not count, because servers rarely free all at exit.
 std::vector<SanitizerReport> read_sanitizer_reports(const std::filesystem::path& run);
 
-// Adds texts of which the first line of each report has one.
-std::vector<std::string> with_sanitizer_headers(std::vector<std::string> texts = {});
+// The first line of each report contains one of these texts.
+std::vector<std::string> sanitizer_headers();
 
 // Overrides each `log_path` in the options that a node gets or inherits.
 void send_sanitizer_reports_to_log(std::map<std::string, std::string>& environment);

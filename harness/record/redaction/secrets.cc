@@ -20,14 +20,12 @@ namespace {
 struct RedactorAccess {
   std::unique_lock<std::mutex> lock;
   Redactor& locked;
-  std::vector<std::string>& kept_in_files;
 };
 
 RedactorAccess process_redactor() {
   static std::mutex mutex;
   static Redactor redactor;
-  static std::vector<std::string> kept_in_files;
-  return {std::unique_lock(mutex), redactor, kept_in_files};
+  return {std::unique_lock(mutex), redactor};
 }
 
 bool is_whole_word_at(std::string_view text, std::size_t at, std::string_view word) {
@@ -129,6 +127,10 @@ void add_credentials(const Credentials& values) {
   process_redactor().locked.add_credentials(values);
 }
 
+bool has_secrets() {
+  return process_redactor().locked.longest() > 0;
+}
+
 std::string redacted(std::string_view text) {
   return process_redactor().locked.redact(text);
 }
@@ -140,23 +142,15 @@ std::string without_credentials(std::string_view text, TextSyntax syntax) {
   return result;
 }
 
-void keep_in_files(const std::vector<std::string>& texts) {
-  process_redactor().kept_in_files = texts;
-}
-
 void redact_file(const std::filesystem::path& path, bool numbers_secrets) {
   constexpr std::size_t step = 1 << 20, longest_name = 256;
   const std::size_t longest = process_redactor().locked.longest();
   if (longest == 0) return;
-  const std::vector<std::string> kept = process_redactor().kept_in_files;
   const os::Descriptor file = os::open_file(path, O_RDWR | O_NOFOLLOW);
   for (std::uint64_t at = 0; at < file.size(); at += step) {
     const std::string bytes = file.read_at(at, step + longest_name + longest);
-    std::string clean = numbers_secrets ? process_redactor().locked.with_numbered_secrets(bytes) : redacted(bytes);
-    for (const std::string& text : kept) {
-      for (std::size_t found = bytes.find(text); found != bytes.npos; found = bytes.find(text, found + 1))
-        clean.replace(found, text.size(), text);
-    }
+    const std::string clean =
+        numbers_secrets ? process_redactor().locked.with_numbered_secrets(bytes) : redacted(bytes);
     if (clean != bytes && ::pwrite(file.get(), clean.data(), clean.size(), static_cast<off_t>(at)) < 0) return;
   }
 }

@@ -50,14 +50,12 @@ class Redactor {
 
 void add_secret(const std::string& value);
 void add_credentials(const Credentials& values);
+bool has_secrets();
 
 std::string redacted(std::string_view text);
 
 // Also overwrites what only this text reveals as a credential, such as a session token in a response.
 std::string without_credentials(std::string_view text, TextSyntax syntax = TextSyntax::settings);
-
-// redact_file() leaves these texts, such as log alarms, which the target file shows anyway.
-void keep_in_files(const std::vector<std::string>& texts);
 
 // Redacts a file in place, so that later commands, which do not know the secrets, can quote it. Ignores errors.
 void redact_file(const std::filesystem::path& path, bool numbers_secrets = false);
