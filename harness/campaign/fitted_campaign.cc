@@ -60,7 +60,7 @@ std::set<std::filesystem::path> unsupported_scenarios(const Target& target,
       files.insert(config_directory() / "scenarios" / (scenario.script.settings.name + ".yaml"));
   }
   if (!script::compile({generate::random_script(0, target)}, target).unsupported.empty())
-    files.insert({random_scenario, sweep_scenario});
+    files.insert({random_scenario, theme_scenario, storm_scenario, sweep_scenario});
   if (!script::compile({generate::growth_script(0, target)}, target).unsupported.empty())
     files.emplace(growth_scenario);
   const auto can_vary = [&](const script::Scenario& one) { return generate::mutable_script(one, target).has_value(); };

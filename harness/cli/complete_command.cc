@@ -54,6 +54,8 @@ Choices scenarios() {
   Choices choices = yaml_in({config_directory() / "scenarios"});
   choices.push_back({"all", "Run all shipped scenarios"});
   choices.push_back({std::string(random_scenario), "Generate a scenario from the seed"});
+  choices.push_back({std::string(theme_scenario), "Generate a short race from the seed"});
+  choices.push_back({std::string(storm_scenario), "Generate dense, overlapping faults from the seed"});
   choices.push_back({std::string(growth_scenario), "Repeat random faults and look for resource leaks"});
   choices.push_back({std::string(varied_scenario), "Run a random variation of a shipped scenario"});
   choices.push_back({"list", "List the shipped scenarios"});

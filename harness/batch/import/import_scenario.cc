@@ -72,6 +72,8 @@ script::Script TestImporter::preview(const TestRequest& request) {
   script::Script script = request.name == varied_scenario
                               ? generate::mutate_one_of(shipped_scenarios(request.without), shipped, seed, target)
                           : request.name == growth_scenario ? generate::growth_script(seed, target)
+                          : request.name == theme_scenario  ? generate::theme_script(seed, target)
+                          : request.name == storm_scenario  ? generate::storm_script(seed, target)
                                                             : generate::random_script(seed, target);
   script.settings.name = request.name;  // as typed, so that scripts with an old name find their runs
   return script;

@@ -64,9 +64,25 @@ class ProfileChooser {
     include(profile_.failures, Failure::kill, 1, {nemesis::KillSpec{}});
     profile_.degradations = {Degradation::delay};
     profile_.has_disk_faults = one_in(4) && offers(target_, {nemesis::PowerFailureSpec{}});
-    profile_.has_default_knobs = !needs(Theme::no_pre_vote);
-    if (profile_.has_default_knobs) enable_features();
+    choose_features(/*keeps_defaults=*/!needs(Theme::no_pre_vote) && one_in(2));
     if (needs(Theme::no_pre_vote)) set_knob_if_defined("elections", "without-pre-vote");
+    choose_timing(/*is_slow=*/true);
+    choose_load();
+    return std::move(profile_);
+  }
+
+  Profile choose_for_storm() && {
+    profile_.is_storm = true;
+    choose_cluster();
+    scale_ = {.entries = log_uniform(random_, 4, 32), .episodes = 4};
+    // Such a snapshot takes several messages.
+    if (const std::uint64_t value = max_value_bytes(target_); focuses_on({snapshot_transfer}) && value > 0) {
+      scale_.batch_bytes = scale_.state_bytes = std::min({3 * mebibyte, 3 * value, target_.limits.state_bytes});
+      scale_.value_bytes = std::min(value, scale_.state_bytes);
+      profile_.transfer_time = 125ms * (scale_.batch_bytes / mebibyte);
+    }
+    choose_faults();
+    choose_knobs();
     choose_timing(/*is_slow=*/true);
     choose_load();
     return std::move(profile_);
@@ -100,9 +116,10 @@ class ProfileChooser {
                                                                          : std::array{3, 3, 3, 3, 4, 5});
     if (!needs_minority && one_in(focuses_on({membership_change}) ? 3 : 8)) nodes = one_in(3) ? 1 : 2;
     settings_.nodes = std::clamp(nodes, target_.nodes.least, target_.nodes.most);
-    profile_.changes_members = target_.members && (focuses_on({membership_change}) || one_in(4));
+    profile_.changes_members =
+        target_.members && (focuses_on({membership_change}) || one_in(profile_.is_storm ? 2 : 4));
     if (profile_.changes_members) settings_.spares = std::min(2, target_.nodes.most - settings_.nodes);
-    const bool shrinks = nodes < 3 || one_in(focuses_on({membership_change}) ? 2 : 4);
+    const bool shrinks = nodes < 3 || one_in(focuses_on({membership_change}) || profile_.is_storm ? 2 : 4);
     profile_.min_voters = shrinks && target_.nodes.least == 1 ? 1 : 3;
   }
 
@@ -179,11 +196,15 @@ class ProfileChooser {
     }
   }
 
+  // Most knobs disable a feature, and with it the bugs in that feature.
+  void choose_features(bool keeps_defaults) {
+    profile_.has_default_knobs = keeps_defaults;
+    if (keeps_defaults) return enable_features();
+    settings_.knobs = draw_knobs(target_.knobs, random_);
+  }
+
   void choose_knobs() {
-    // Most knobs disable a feature, and with it the bugs in that feature.
-    profile_.has_default_knobs = one_in(2);
-    if (!profile_.has_default_knobs) settings_.knobs = draw_knobs(target_.knobs, random_);
-    if (profile_.has_default_knobs) enable_features();
+    choose_features(/*keeps_defaults=*/one_in(2));
     const std::string knob = "snapshots";
     // A snapshot makes up for a log that cannot be replicated, and frequent large ones leave time for nothing else.
     if (focuses_on({catch_up}) || scale_.state_bytes > mebibyte) settings_.knobs.erase(knob);
@@ -279,6 +300,10 @@ Profile choose_profile(Activity focus, const Target& target, nemesis::Draw& rand
 
 Profile choose_profile(const Theme& theme, const Target& target, nemesis::Draw& random) {
   return ProfileChooser(Activity::election, target, random).choose(theme);
+}
+
+Profile storm_profile(Activity focus, const Target& target, nemesis::Draw& random) {
+  return ProfileChooser(focus, target, random).choose_for_storm();
 }
 
 Profile swept_profile(Activity focus, const Target& target, nemesis::Draw& random) {

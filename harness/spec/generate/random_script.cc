@@ -5,6 +5,19 @@
 #include "harness/spec/generate/episodes/generator.h"
 
 namespace ordeal::harness::generate {
+namespace {
+
+script::Script script_with(const Profile& profile, std::uint64_t seed, const Target& target, nemesis::Draw& random) {
+  const std::string_view focus = profile.theme != nullptr ? profile.theme->name : name_of(profile.focus);
+  return {.settings = profile.settings,
+          .description =
+              fmt::format("Generated {} focused on {}; seed {}", profile.is_storm ? "storm" : "scenario", focus, seed),
+          .has_load = true,
+          .exploratory = true,
+          .steps = Generator(profile, target, random).generate()};
+}
+
+}  // namespace
 
 script::Script random_script(std::uint64_t seed, const Target& target) {
   nemesis::Draw random(seed);
@@ -13,12 +26,20 @@ script::Script random_script(std::uint64_t seed, const Target& target) {
   const Profile profile = seed % 2 == 1 && !themes.empty()
                               ? choose_profile(*themes[seed / 2 % themes.size()], target, random)
                               : choose_profile(activities[seed / 2 % activities.size()], target, random);
-  const std::string_view focus = profile.theme != nullptr ? profile.theme->name : name_of(profile.focus);
-  return {.settings = profile.settings,
-          .description = fmt::format("Generated scenario focused on {}; seed {}", focus, seed),
-          .has_load = true,
-          .exploratory = true,
-          .steps = Generator(profile, target, random).generate()};
+  return script_with(profile, seed, target, random);
+}
+
+script::Script theme_script(std::uint64_t seed, const Target& target) {
+  const std::vector<const Theme*> themes = supported_themes(target);
+  if (themes.empty()) return random_script(seed, target);
+  nemesis::Draw random(seed);
+  return script_with(choose_profile(*themes[seed % themes.size()], target, random), seed, target, random);
+}
+
+script::Script storm_script(std::uint64_t seed, const Target& target) {
+  nemesis::Draw random(seed);
+  const std::vector<Activity> activities = supported_activities(target);
+  return script_with(storm_profile(activities[seed % activities.size()], target, random), seed, target, random);
 }
 
 }  // namespace ordeal::harness::generate

@@ -32,5 +32,9 @@ namespace ordeal::harness::generate {
 // The script is well formed, and uses only what the target supports. Consecutive seeds focus on each activity in turn.
 // An odd seed repeats a theme instead: a fixed sequence for a race that the grammar composes too rarely.
 script::Script random_script(std::uint64_t seed, const Target& target);
+// Only the themes, in turn. They are much cheaper than the grammar. A target that supports none gets random_script().
+script::Script theme_script(std::uint64_t seed, const Target& target);
+// Storms (episodes/storm.cc), with the settings for each activity in turn.
+script::Script storm_script(std::uint64_t seed, const Target& target);
 
 }  // namespace ordeal::harness::generate

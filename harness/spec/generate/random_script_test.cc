@@ -38,10 +38,11 @@ void walk(const Script& script, const std::function<void(const Step&, const std:
   EXPECT_THAT(active, IsEmpty()) << script.description;
 }
 
-std::vector<Script> scripts_for(const std::string& target_name, std::uint64_t seeds) {
+std::vector<Script> scripts_for(const std::string& target_name, std::uint64_t seeds,
+                                Script (*generator)(std::uint64_t, const Target&) = random_script) {
   const Target target = load_target(target_name, ORDEAL_CONFIGS);
   std::vector<Script> scripts;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) scripts.push_back(random_script(seed, target));
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) scripts.push_back(generator(seed, target));
   return scripts;
 }
 
@@ -186,7 +187,10 @@ TEST(RandomScript, DelaysMessagesInProportionToTheElectionTimeout) {
 
 // The oracles would otherwise blame the target for a fault that the script has left active.
 TEST(RandomScript, HealsEveryFaultAndRequiresALeaderOnlyAmongNodesThatNoFaultAffects) {
-  for (const Script& script : scripts_for("raftd", checker::sample_size(200U))) {
+  std::vector<Script> scripts = scripts_for("raftd", checker::sample_size(200U));
+  for (const Script& storm : scripts_for("raftd", checker::sample_size(200U), generate::storm_script))
+    scripts.push_back(storm);
+  for (const Script& script : scripts) {
     walk(script, [&](const Step& step, const std::vector<Inject>& active) {
       const auto* leader = awaited<Leader>(step);
       if (leader == nullptr || std::get<Await>(step.action).may_not_happen) return;
@@ -293,6 +297,42 @@ TEST(RandomScript, WritesBeforeItBelievesThatADoubtfulRemovalWasDone) {
     }
   }
   EXPECT_GT(doubts, 0);
+}
+
+TEST(StormsAndThemes, AreSupportedByEveryTargetWithALeaderAndHealEveryFault) {
+  std::uint64_t seed = 0;
+  const auto check = [&](const Target& target) {
+    for (const auto generator : {generate::storm_script, generate::theme_script}) {
+      const Script script = generator(++seed, target);
+      SCOPED_TRACE(target.name + ": " + script.description);
+      EXPECT_EQ(generator(seed, target), script);
+      EXPECT_TRUE(script.exploratory && is_well_formed(script));
+      EXPECT_THAT(compile({script}, target).unsupported, IsEmpty());
+      EXPECT_EQ(parse_scenario(to_yaml(script), "storm.yaml", target.name).script.steps, script.steps);
+      walk(script, [](const Step&, const std::vector<Inject>&) {});
+    }
+  };
+  for (const std::string& name : yaml_files(std::filesystem::path(ORDEAL_CONFIGS) / "targets")) {
+    const Target target = load_target(name, ORDEAL_CONFIGS);
+    for (int left = checker::sample_size(30); target.leader && left > 0; --left) check(target);
+  }
+  Target target = load_target("raftd", ORDEAL_CONFIGS);
+  for (int round = 0; round < checker::sample_size(280); ++round) {
+    target.nodes = {1 + round % 7, 1 + round % 7};
+    target.is_volatile = round % 2 == 0;
+    check(target);
+  }
+}
+
+TEST(StormsAndThemes, EveryThemeMeetsEveryChoiceOfAKnob) {
+  const Target target = load_target("raftd", ORDEAL_CONFIGS);
+  nemesis::Draw random(1);
+  for (const generate::Theme* theme : generate::supported_themes(target)) {
+    std::set<std::string> choices;
+    for (int left = 100; left > 0; --left)
+      choices.insert(choose_profile(*theme, target, random).settings.knobs["snapshots"]);
+    EXPECT_THAT(choices, ::testing::IsSupersetOf({"usual", "often", "always"})) << theme->name;
+  }
 }
 
 }  // namespace

@@ -20,8 +20,13 @@ std::filesystem::path find_named_file(const std::string& name, const std::vector
 
 // The names of scenarios that are generated from a seed (harness/spec/generate) instead of read from a file.
 inline constexpr std::string_view random_scenario = "random", varied_scenario = "varied", growth_scenario = "growth";
+inline constexpr std::string_view theme_scenario = "theme", storm_scenario = "storm";
+// These generators cycle through their main choices if they get consecutive seeds.
+inline bool is_cycling_scenario(std::string_view name) {
+  return name == random_scenario || name == theme_scenario || name == storm_scenario;
+}
 inline bool is_generated_scenario(std::string_view name) {
-  return name == random_scenario || name == varied_scenario || name == growth_scenario;
+  return is_cycling_scenario(name) || name == varied_scenario || name == growth_scenario;
 }
 
 // The names of the YAML files in a folder, without .yaml and sorted; empty if there is no such folder.

@@ -18,7 +18,9 @@ std::vector<script::Step> Generator::generate() && {
   if (profile_.theme == nullptr) fill_state();
   for (std::uint64_t left = profile_.scale.episodes; left > 0 && steps().size() < max_steps; --left) {
     const std::size_t earlier_requests = in_flight_.size();
-    if (profile_.theme != nullptr && largest_minority() > 0) {
+    if (profile_.is_storm) {
+      storm_round();
+    } else if (profile_.theme != nullptr && largest_minority() > 0) {
       themed_episode(profile_.theme->kind);
     } else {
       // New entries repair much of what a fault has left behind, so some episodes meet an idle cluster.

@@ -67,6 +67,7 @@ class Generator : Builder {
   void perform(Activity activity);
   void replicate(Activity activity);
   void elect();
+  void start_action(const std::string& node);
   void run_action();
   void transfer_leadership();
   void recover();
@@ -98,6 +99,17 @@ class Generator : Builder {
   void send_two_messages(const std::string& at);
   void lead_side(Sides& sides, std::size_t side, const std::string& leader, Replicated replicated);
 
+  // Storms (storm.cc)
+
+  struct Storm;
+  enum class Move : std::uint8_t;
+  void storm_round();
+  void continue_without_leader();
+  void restore_members();
+  void storm_wave(const Storm& storm);
+  void find_storm_leader(const Storm& storm, bool is_new);
+  void make_move(const Storm& storm, Move move);
+
   // Faults (faults.cc)
 
   Absence fail(const Names& nodes, Failure failure);  // in one step
@@ -127,7 +139,7 @@ class Generator : Builder {
   void change_members();
   void maybe_change_members_during_absence();
   void add_server(bool may_reuse_address);
-  void attempt(Change kind, const std::string& node, const std::string& at);
+  void attempt(Change kind, const std::string& node, const std::string& at, milliseconds timeout = milliseconds(100));
   void attempt_removals(const std::string& at, const Names& candidates);
   void complete(Change kind, const std::string& node, std::optional<Duration> within = {});
   void settle_attempts();

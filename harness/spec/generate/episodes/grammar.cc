@@ -210,15 +210,16 @@ void Generator::elect() {
   run({Activity::election, subject, [] {}, ask_both_leaders});
 }
 
+void Generator::start_action(const std::string& node) {
+  const auto& [action, declared] =
+      *std::next(target_.actions.begin(), static_cast<std::ptrdiff_t>(random_.below(target_.actions.size())));
+  send(leader_, Op::write, fresh_key());
+  degradations_.push_back(inject(nemesis::NamedAction{{}, action}, declared.role.empty() ? Names{node} : Names()));
+}
+
 void Generator::run_action() {
   const std::string subject = pick(present());
-  const auto& chosen =
-      *std::next(target_.actions.begin(), static_cast<std::ptrdiff_t>(random_.below(target_.actions.size())));
-  const auto start = [&] {
-    send(leader_, Op::write, fresh_key());
-    degradations_.push_back(
-        inject(nemesis::NamedAction{{}, chosen.first}, chosen.second.role.empty() ? Names{subject} : Names()));
-  };
+  const auto start = [&] { start_action(subject); };
   run({Activity::action, subject, start, [&] { provoke_stale_reads({subject}, leader_); }});
 }
 

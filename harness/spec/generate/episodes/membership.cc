@@ -56,8 +56,8 @@ void Generator::add_server(bool may_reuse_address) {
   has_new_member_ = true;
 }
 
-void Generator::attempt(Change kind, const std::string& node, const std::string& at) {
-  const script::ChangeMember change{kind, node, at, script::Expect::any, 100ms};
+void Generator::attempt(Change kind, const std::string& node, const std::string& at, milliseconds timeout) {
+  const script::ChangeMember change{kind, node, at, script::Expect::any, timeout};
   if (!contains(doubtful(), node)) attempts_.push_back(change);
   add(change);
 }
