@@ -10,6 +10,7 @@ namespace ordeal::harness {
 
 CampaignSweeps open_sweeps(const Campaign& campaign, SweepOptions options) {
   CampaignSweeps sweeps;
+  options.runs_between_surveys = 10;
   for (const CampaignPlan& plan : campaign.plans) {
     for (const auto& [build, fit] : plan.fits) {
       if (plan.file != sweep_scenario || !fit.can_simulate) continue;

@@ -69,6 +69,7 @@ void SweepJournal::keep(const SweepResult& result) {
 void SweepJournal::add(const SweepResult& result, const RunDirectory& run) {
   build_.add_run(run, identity_file_);
   keep(result);
+  repeats_.erase(result.key);
   if (!file_.write_at(file_.size(), boost::json::serialize(boost::json::value_from(result)) + '\n'))
     throw std::system_error(errno, std::generic_category(), "cannot write the journal of the sweep");
 }

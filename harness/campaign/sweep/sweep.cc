@@ -46,14 +46,29 @@ Sweep::Sweep(SweepSubject subject, SweepOptions options)
       directory_(options_.store / "sweeps" / identity_of(subject_, build_)),
       journal_(directory_ / fmt::format("{}-shard-{}-of-{}.jsonl", options_.owner, options_.shard.k, options_.shard.n),
                options_.resumes, build_) {
+  plan_single_disturbances();
+}
+
+// Derives the queue anew from the journal, so that the points of the latest survey take their places in the order.
+void Sweep::plan_single_disturbances() {
+  activities_.clear();
+  attempts_.clear();
+  queue_.clear();
   for (const generate::SweptScript& swept : subject_.scripts) {
     enqueue_surveys({.script = activities_.size()});
     activities_.push_back({swept.name});
   }
+  if (options_.runs_between_surveys == 0 || surveys_.empty()) return;
+  std::deque<std::size_t> surveys = std::exchange(queue_, {});
+  advance();
+  for (std::size_t place = 0; !surveys.empty(); surveys.pop_front(), ++place) {
+    place = std::min(place + options_.runs_between_surveys, queue_.size());
+    queue_.insert(queue_.begin() + static_cast<std::ptrdiff_t>(place), surveys.front());
+  }
 }
 
 bool Sweep::has_next() {
-  const auto is_survey = [&](const auto& run) { return attempts_[run.second].is_survey(); };
+  const auto is_survey = [&](const auto& run) { return run.second.is_survey(); };
   while (queue_.empty()) {
     if (std::ranges::any_of(running_, is_survey) || !advance()) return false;
   }
@@ -90,12 +105,14 @@ void Sweep::enqueue_surveys(const SweepAttempt& earlier) {
 
 // An earlier failure comes first, so that a resumed sweep does not pass on a build that is known to be broken.
 void Sweep::enqueue(const SweepAttempt& attempt) {
-  if (journal_.must_repeat(attempt.key())) {
-    queue_.push_front(attempts_.size());
-  } else if (journal_.find(attempt.key()) == nullptr && belongs_to(options_.shard, attempt)) {
-    queue_.push_back(attempts_.size());
-  }
   attempts_.push_back(attempt);
+  const std::string key = attempt.key();
+  if (std::ranges::any_of(running_, [&](const auto& run) { return run.second.key() == key; })) return;
+  if (journal_.must_repeat(key)) {
+    queue_.push_front(attempts_.size() - 1);
+  } else if (journal_.find(key) == nullptr && belongs_to(options_.shard, attempt)) {
+    queue_.push_back(attempts_.size() - 1);
+  }
 }
 
 std::vector<SweepAttempt> Sweep::attempts_from(const std::vector<SweepAttempt>& surveys) {
@@ -115,7 +132,7 @@ std::vector<SweepAttempt> Sweep::attempts_from(const std::vector<SweepAttempt>& 
 }
 
 RunSpec Sweep::start(std::size_t id) {
-  const SweepAttempt& attempt = attempts_[running_[id] = queue_.front()];
+  const SweepAttempt& attempt = running_[id] = attempts_[queue_.front()];
   queue_.pop_front();
   const fs::path run = directory_ / fmt::format("{}-{}", options_.shard.k, short_digest(attempt.key()));
   try {
@@ -126,10 +143,12 @@ RunSpec Sweep::start(std::size_t id) {
 }
 
 void Sweep::finish(std::size_t id, const fs::path& run, RunOutcome& outcome, bool is_kept) {
-  const SweepAttempt& attempt = attempts_[running_.extract(id).mapped()];
-  // Otherwise a campaign would report that the stall of a survey has never worked.
-  if (attempt.is_survey() && outcome.results)
-    std::erase_if(outcome.results->faults, [](const auto& fault) { return fault.second.with_effect == 0; });
+  const SweepAttempt attempt = running_.extract(id).mapped();
+  // The stall of a survey and the slow disk before a blackout need no effect, so they must not count as "never worked".
+  const auto is_unused_aid = [&](const auto& fault) {
+    return fault.second.with_effect == 0 && (attempt.is_survey() || fault.first == nemesis::SlowDisk::name);
+  };
+  if (outcome.results) std::erase_if(outcome.results->faults, is_unused_aid);
   SweepResult result{attempt.key()};
   if (outcome.status == RunStatus::passed) {
     const std::optional<std::vector<nemesis::Point>> points = read_points(RunDirectory(run));
@@ -152,6 +171,8 @@ void Sweep::finish(std::size_t id, const fs::path& run, RunOutcome& outcome, boo
     if (is_kept && run.parent_path() == directory_) result.run = run.filename();
   }
   journal_.add(result, RunDirectory(run));
+  if (options_.runs_between_surveys > 0 && attempt.is_survey() && attempt.disturbances.size() == 1)
+    plan_single_disturbances();
 }
 
 SweepReport Sweep::report() const {

@@ -1,4 +1,4 @@
-// Hands out the runs of a sweep, and records their outcomes. First it lists the points of each script, then it disturbs
+// Hands out the runs of a sweep, and records their outcomes. It lists the points of each script and disturbs
 // each point, and then it tries pairs. Its journal is named after the build, the target, the scripts and ordeal itself,
 // so it resumes only results that are still true. One thread.
 
@@ -30,6 +30,7 @@ struct SweepOptions {
   Shard shard{};
   bool resumes = true;
   bool tries_pairs = true;
+  std::size_t runs_between_surveys = 0;  // for a sweep that may end early; 0: it lists all points first
 };
 
 class Sweep {
@@ -47,6 +48,7 @@ class Sweep {
   SweepReport report() const;
 
  private:
+  void plan_single_disturbances();
   bool advance();
   void enqueue_surveys(const SweepAttempt& earlier);
   void enqueue(const SweepAttempt& attempt);
@@ -58,11 +60,11 @@ class Sweep {
   const std::filesystem::path directory_;
   SweepJournal journal_;
   std::vector<SweepReport::Activity> activities_;
-  std::vector<SweepAttempt> attempts_;  // all that are known, including surveys and those of other shards
-  std::vector<SweepAttempt> surveys_;   // whose points have not become attempts yet
+  std::vector<SweepAttempt> attempts_;           // all that are known, including surveys and those of other shards
+  std::vector<SweepAttempt> surveys_;            // whose points have not become attempts yet
+  std::map<std::size_t, SweepAttempt> running_;  // by id
   // Positions in attempts_:
   std::deque<std::size_t> queue_;
-  std::map<std::size_t, std::size_t> running_;  // by id
   std::size_t next_to_pair_ = 0;
 };
 

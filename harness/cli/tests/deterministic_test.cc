@@ -215,13 +215,17 @@ TEST_F(DeterministicMode, SweepsCompleteWhatAShardHasLeftEvenOnASingleNode) {
 TEST_F(DeterministicMode, LetsACampaignContinueTheSweepOfTheNightBefore) {
   write_all(folder_ / "night.yaml", "name: night\ndeterministic: yes\nplans: [{scenario: sweep, times: 3}]\n");
   for (const char* seed : {"--seed=1", "--seed=2"}) {
-    const Finished night = ordeal({"campaign", "./night.yaml", seed});
+    const Finished night = ordeal({"campaign", "./night.yaml", "--jobs=1", seed});
     EXPECT_EQ(night.exit_code, 0) << night.err;
     EXPECT_TRUE(has_parts(night.out, {"3 runs passed\n", "Sweep: ", "Some points are unknown"}));
   }
   const fs::path sweep = *fs::directory_iterator(folder_ / "store/sweeps");
-  EXPECT_TRUE(has_parts(read_all(sweep / "night-build-1-shard-1-of-1.jsonl"),
-                        {"0; listing each thread", "1; listing each thread"}));
+  std::ifstream journal(sweep / "night-build-1-shard-1-of-1.jsonl");
+  std::set<std::string> attempts;
+  for (std::string line; std::getline(journal, line);) attempts.insert(line);
+  EXPECT_EQ(attempts.size(), 6U);
+  EXPECT_EQ(std::ranges::count_if(attempts, [](const std::string& line) { return contains(line, "listing each"); }), 1)
+      << "the next survey waits until some of the listed points have been disturbed";
 }
 
 TEST_F(DeterministicMode, ExpectsServiceOfANodeOnlyIfItsUnansweredRemovalDidNotCommitLater) {
@@ -323,6 +327,8 @@ TEST_F(DeterministicMode, LetsACampaignReportAFailureInBothModes) {
 TEST_F(DeterministicMode, LetsGdbWatchAVariableInAThreadThatStartsLater) {
   write_all(folder_ / "count.c", R"(#include <pthread.h>
 #include <unistd.h>
+#include <fstream>
+#include <set>
 long ticks;
 void* tick(void* unused) { ticks += 7; return unused; }
 int main(void) { sleep(1); pthread_t thread; pthread_create(&thread, 0, tick, 0); sleep(1); return 3; }
