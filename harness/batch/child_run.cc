@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <sys/resource.h>
 #include <boost/describe/class.hpp>
 #include <boost/json.hpp>
 
@@ -16,6 +17,13 @@ namespace ordeal::harness {
 BOOST_DESCRIBE_STRUCT(Failure, (), (message, is_crash))
 
 namespace {
+
+std::chrono::microseconds cpu_time_of_reaped_children() {
+  rusage usage{};
+  ::getrusage(RUSAGE_CHILDREN, &usage);
+  return std::chrono::seconds(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+         std::chrono::microseconds(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
+}
 
 os::Command stage_child(const std::filesystem::path& program, const RunSpec& run, int output, int errors) {
   write_test(run.test, RunDirectory::create_at(run.directory));
@@ -34,12 +42,15 @@ ChildRun::ChildRun(const std::filesystem::path& program, const RunSpec& run, int
     : directory_(run.directory), process_(stage_child(program, run, failure_.get(), errors)) {}
 
 std::optional<RunOutcome> ChildRun::outcome() {
+  const std::chrono::microseconds cpu_before = cpu_time_of_reaped_children();
   const std::optional<int> status = process_.wait_status();
   if (!status) return std::nullopt;
   boost::system::error_code ignored;  // a child that was killed has printed nothing
   const auto failure =
       boost::json::try_value_to<Failure>(boost::json::parse(failure_.read_at(0, failure_.size()), ignored));
-  return classify_run(directory_, *status, failure ? *failure : Failure());
+  RunOutcome outcome = classify_run(directory_, *status, failure ? *failure : Failure());
+  outcome.cpu = cpu_time_of_reaped_children() - cpu_before;
+  return outcome;
 }
 
 int run_as_child(RunOptions options) {

@@ -54,6 +54,7 @@ class BatchLoop {
     fs::path log;
     Throttle::Moment began;
     Clock::time_point deadline;
+    Clock::time_point started = Clock::now();
     std::optional<ChildRun> child{};  // nullopt: the test was rejected
     bool killed = false, was_alone = true, is_repeat = false, beside_heavy_run = false;
   };
@@ -127,7 +128,8 @@ class BatchLoop {
     if (!ended) return false;
     RunOutcome& outcome = *ended;
     if (job.killed && !outcome.results && outcome.end != RunEnd::crashed) {
-      outcome = {.end = RunEnd::hung, .reason = "ordeal hung and was killed"};
+      // A killed run has not collected the CPU time of its nodes.
+      outcome = {.end = RunEnd::hung, .reason = "ordeal hung and was killed", .cpu = Clock::now() - job.started};
     }
     outcome.log = read_file(job.log);
     const bool must_repeat =

@@ -33,12 +33,17 @@ fs::path file_of(const Setting& setting, const fs::path& folder, const char* nou
 }
 
 // All scenarios together come as often as a single plan with that weight, and each of them at most so many times.
-void add_scenarios(const Setting& setting, double weight, int times, const fs::path& folder,
+void add_scenarios(const Setting& setting, const CampaignPlan& entry, const fs::path& folder,
                    std::vector<CampaignPlan>& plans) {
   const std::string_view name = current_name(AliasScope::scenario_name, "", setting.node.text);
   if (is_generated_scenario(name) || name == sweep_scenario) {
     // The name stays as written, so that it matches the runs that are already in the store.
-    plans.push_back({.name = setting.node.text, .file = name, .is_scenario = true, .weight = weight, .times = times});
+    plans.push_back({.name = setting.node.text,
+                     .file = name,
+                     .is_scenario = true,
+                     .weight = entry.weight,
+                     .share = entry.share,
+                     .times = entry.times});
     return;
   }
   std::vector<fs::path> files;
@@ -51,8 +56,9 @@ void add_scenarios(const Setting& setting, double weight, int times, const fs::p
     plans.push_back({.name = file.stem().string(),
                      .file = file,
                      .is_scenario = true,
-                     .weight = weight / static_cast<double>(files.size()),
-                     .times = times});
+                     .weight = entry.weight / static_cast<double>(files.size()),
+                     .share = entry.share / static_cast<double>(files.size()),
+                     .times = entry.times});
   }
 }
 
@@ -68,6 +74,7 @@ void add_each_fault(const CampaignPlan& plan, const fs::path& configs, std::vect
     CampaignPlan& alone = plans.emplace_back(plan);
     alone.name = fmt::format("{}/{}", plan.name, kind);
     alone.weight /= static_cast<double>(kinds.size());
+    alone.share /= static_cast<double>(kinds.size());
     alone.set.push_back(fmt::format("nemesis.faults=[{}]", kind));
   }
 }
@@ -79,7 +86,8 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, std::vector<Campai
   const Given file = keys.add("plan", a_string(), "Name or path of a [plan](plan.md)", {.shorthand = true});
   const Given scenario =
       keys.add("scenario", a_string(),
-               "Name or path of a [scenario](scenario.md); `all` for every shipped scenario; `random` for generated "
+               "Name or path of a [scenario](scenario.md); `all` for every shipped scenario; `random`, `theme` or "
+               "`storm` for generated "
                "scenarios; `varied` for random variations of shipped scenarios; `growth` for the search for [resource "
                "leaks](shipped-scenarios.md#growth-scenarios); `sweep` for the next run of a "
                "[sweep](../guides/sweeps.md#campaigns)");
@@ -92,11 +100,16 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, std::vector<Campai
   keys.add("times", plan.times, an_integer(1, 1'000'000),
            "Maximum number of runs per build. With `all` or `each-fault`, the limit applies to each scenario or fault",
            {.by_default = "unlimited"});
+  keys.add("share", plan.share, a_number(),
+           "This entry's [share of the CPU time](#shares), relative to the other entries that have one",
+           {.by_default = "none"});
+  keys.reject_key_if(plan.share <= 0, "must be greater than 0; remove the entry to disable it");
+  keys.reject_key_if(plan.times > 0, "cannot be combined with `times`; remove one of them");
   keys.add("set", plan.set, a_list(a_string(), "[nodes=3, duration=30s]"),
            "Overrides for a plan, as for `ordeal run --set`, such as `[nodes=3, duration=30s]`");
   keys.add("each-fault", each_fault, a_boolean(),
            "Expand the plan into one plan per kind of fault that the target supports. These plans share the weight");
-  if (scenario) return add_scenarios(*scenario, plan.weight, plan.times, configs / "scenarios", plans);
+  if (scenario) return add_scenarios(*scenario, plan, configs / "scenarios", plans);
   if (!file) return keys.require("plan", "specify a plan or a scenario, such as {plan: quickstart} or {scenario: all}");
   plan.file = file_of(*file, configs, "plan");
   if (plan.name.empty()) plan.name = plan.file.stem().string();
@@ -173,18 +186,20 @@ void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs) 
   }
   describe_builds(keys, campaign.builds);
   keys.add("seeds", campaign.seeds, a_list(a_seed(), "[1, 2, 3]"),
-           "Run seeds. Each plan runs once per seed and build, within the budget; `weight` and `times` are ignored");
+           "Run seeds. Each plan runs once per seed and build, within the budget; `weight`, `share` and `times` are "
+           "ignored");
   keys.add("seed", campaign.seed, a_seed(), "Seed for the order of the runs and their seeds", {.by_default = "random"});
   keys.add("budget", campaign.budget, a_duration(),
            "Time in which runs are started. No run starts when less time remains than an average run takes, and "
-           "generated scenarios [end early](#long-and-heavy-runs)");
+           "generated scenarios [end early](#long-and-heavy-runs). After a new failure, up to a third of it is "
+           "reserved for `explain`, `replays` and `shrink`");
   keys.add("jobs", campaign.jobs, an_integer(1, 1000), "Number of [runs in parallel](#parallel-runs)",
            {.by_default = "`auto`", .former = "at-once", .word = "auto"});
   keys.add("replays", campaign.replays, an_integer(0, 1000),
-           "Number of times that each new failure is replayed after the budget. A deterministic campaign makes these "
+           "Number of times that each new failure is replayed after the search. A deterministic campaign makes these "
            "replays in real time, and takes 0 to mean 4");
   keys.add("explain", campaign.explain, a_duration(),
-           "Total time for [experiments](../guides/find-the-cause.md) on new failures after the budget",
+           "Total time for [experiments](../guides/find-the-cause.md) on new failures after the search",
            {.by_default = "a fifth of the time spent, at most `10m`; none if under 50 s were spent", .word = "no"});
   if (keys.has_word()) campaign.explain.emplace(0);
   keys.add("shrink", campaign.shrink, a_duration(),
@@ -206,6 +221,14 @@ std::chrono::nanoseconds explain_budget(const Campaign& campaign, std::chrono::d
   using std::chrono::seconds;
   const seconds share = std::min(floor<seconds>(searched / 5), seconds(600));
   return campaign.explain.value_or(share < seconds(10) ? seconds(0) : share);
+}
+
+std::chrono::nanoseconds study_reserve(const Campaign& campaign) {
+  using std::chrono::nanoseconds;
+  if (!campaign.seeds.empty() || std::ranges::count(campaign.plans, 0, &CampaignPlan::times) == 0) return {};
+  const bool replays = campaign.replays > 0 || campaign.deterministic || campaign.mixes_modes;
+  const nanoseconds for_replays = std::min<nanoseconds>(campaign.budget / 10, std::chrono::minutes(replays ? 5 : 0));
+  return std::min(campaign.budget / 3, explain_budget(campaign, campaign.budget) + for_replays + campaign.shrink);
 }
 
 Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs::path& config_directory) {

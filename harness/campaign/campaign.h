@@ -40,6 +40,7 @@ struct CampaignPlan {
   std::filesystem::path file{};  // of the plan or scenario; or the name of a generator, or sweep_scenario
   bool is_scenario = false;
   double weight = 1;                                       // how often it comes, relative to the others
+  double share = 0;                                        // of the CPU time (cpu_shares.h); 0: only the weight counts
   std::vector<std::string> set{};                          // overrides, as for `ordeal run --set`
   int times = 0;                                           // no more than so often on each build; 0: without an end
   std::chrono::nanoseconds timeout = RunLimits().timeout;  // of a generated script, on the slowest build
@@ -75,6 +76,10 @@ struct Campaign {
 // Unless the campaign specifies it: a fifth of the time for which it has searched, at most 10 minutes. Less than 10 s
 // would decide nothing, and becomes 0.
 std::chrono::nanoseconds explain_budget(const Campaign& campaign, std::chrono::duration<double> searched);
+
+// How much earlier a search ends if it has found a new failure, so that experiments, replays and shrinking fit into the
+// budget. At most a third of the budget, and 0 unless the campaign has an entry that would run without end.
+std::chrono::nanoseconds study_reserve(const Campaign& campaign);
 
 // Throws ConfigError with the message `file:line:column: key: what is wrong; what would be right`. `config_directory`
 // contains the plans and scenarios that are named without a path.

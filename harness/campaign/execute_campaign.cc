@@ -255,7 +255,8 @@ CampaignSummary execute_campaign(const CampaignRequest& flags) {
                                 return flags.stop_on_failure && run.outcome == RunStatus::failed &&
                                        !is_known(run.fingerprint);
                               },
-                          .say = say};
+                          .say = say,
+                          .is_known = is_known};
   remember_interruptions();
   const os::Descriptor lock =
       locked(fs::absolute(flags.store) / "campaigns" / campaign.name, std::chrono::seconds(flags.resume ? 60 : 0));

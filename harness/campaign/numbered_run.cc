@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <limits>
 #include <vector>
@@ -81,8 +82,7 @@ std::optional<NumberedRun> numbered_run(const Campaign& campaign, std::uint64_t 
   if (!turn) return std::nullopt;
   run.plan = turn->plan;
   run.seed = draw.next_seed();
-  // Consecutive seeds let the generator cycle through its main choices.
-  if (campaign.plans[run.plan].file == random_scenario) {
+  if (is_cycling_scenario(campaign.plans[run.plan].file.native())) {
     run.seed = nemesis::Draw(campaign_seed - odd * (run.plan + 1)).next_seed() / 2 + turn->before;
   }
   return run;
@@ -93,12 +93,15 @@ std::string definition_of(const Campaign& campaign) {
   std::string text = fmt::format("builds {}; seeds [{}]", campaign.builds.size(), fmt::join(campaign.seeds, ","));
   for (const CampaignPlan& plan : campaign.plans) {
     text += fmt::format("; {} {:.6g} {}", plan.name, plan.weight, plan.times);
+    if (plan.share > 0) text += fmt::format(" share {:.6g}", plan.share);
   }
   return campaign.deterministic ? text + deterministic_mark : text;
 }
 
 bool defines_search(const std::string& definition) {
-  return definition.find(fmt::format("; {} ", random_scenario), definition.find("; seeds []")) != std::string::npos;
+  return std::ranges::any_of(std::array{random_scenario, theme_scenario, storm_scenario}, [&](std::string_view name) {
+    return definition.find(fmt::format("; {} ", name), definition.find("; seeds []")) != std::string::npos;
+  });
 }
 
 }  // namespace ordeal::harness

@@ -63,7 +63,7 @@ class LocalCampaign {
 
   std::optional<RunSpec> next(std::size_t running) {
     if (!repeats_.empty()) return std::move(repeats_.extract(repeats_.begin()).mapped());
-    const auto left = std::chrono::duration_cast<nanoseconds>(campaign_.budget - spent());
+    const auto left = std::chrono::duration_cast<nanoseconds>(campaign_.budget - reserved_ - spent());
     // A run that would end long after the budget is not started.
     if (end_ != CampaignEnd::done || left <= scheduler_.usual_length()) return std::nullopt;
     std::uint64_t free = fs::space(options_.store).available;
@@ -160,7 +160,7 @@ class LocalCampaign {
       if (!outcome.results && outcome.end != RunEnd::crashed && repeat_in_real_time(run, outcome)) return;
     }
     scheduler_.interpret(run.id, run.directory, outcome);
-    const NumberedRun numbered = numbered_run(campaign_, row_.seed, run.id).value();
+    const NumberedRun numbered = scheduler_.running(run.id);
     const std::string& identity = campaign_.plans[numbered.plan].fits.at(numbered.build).identity;
     const RunDirectory directory(run.directory);
     if (outcome.results)
@@ -180,6 +180,7 @@ class LocalCampaign {
     index_.spend(row_.id, spent().count());
     const std::uint64_t expected = scheduler_.finish(run.id, outcome).disk_bytes;
     overhead_ = std::max(overhead_, row.bytes - std::min(row.bytes, expected));
+    if (row.outcome == RunStatus::failed && !options_.is_known(row.fingerprint)) reserved_ = study_reserve(campaign_);
     if (!passed) shrink_store(campaign_, options_.store, index_);
     if (harness_failed && checked_ == 0 && ++harness_failures_ >= max_failures_without_verdict)
       end_ = CampaignEnd::hopeless;
@@ -203,6 +204,7 @@ class LocalCampaign {
   CoverageCollector coverage_{campaign_, row_, options_.store, options_.say};
   const Clock::time_point began_ = Clock::now();
   Clock::time_point shown_ = began_;
+  nanoseconds reserved_{0};  // of the budget, for the study of new failures
   CampaignEnd end_ = CampaignEnd::done;
   RunScheduler scheduler_{campaign_,
                           {.seed = row_.seed,

@@ -27,11 +27,15 @@ RunScheduler::RunScheduler(const Campaign& campaign, SchedulerOptions options, c
       filters_(campaign.builds.size()),
       sweeps_(open_sweeps(campaign, {.store = options_.store, .seed = options_.seed, .shard = options_.shard})) {
   for (const RunRow& row : done) {
-    if (row.number <= last_numbered_run) done_[row.number] = row.seed;
+    const auto plan = std::ranges::find(campaign.plans, row.plan, &CampaignPlan::name) - campaign.plans.begin();
+    if (row.number <= last_numbered_run)
+      done_[row.number] = {row.number, static_cast<std::size_t>(plan), (row.number - 1) % campaign.builds.size(),
+                           row.seed};
   }
   // The index does not record overload, so runs without a verdict are not held against their features.
   for (const RunRow& row : std::span(done).last(std::min(done.size(), FeatureFilter::window * filters_.size()))) {
     std::optional<NumberedRun> run = numbered_run(campaign, options_.seed, row.number);
+    if (run && done_.contains(row.number) && shares_.includes(done_.at(row.number).plan)) run = done_.at(row.number);
     if (!run || is_sweep(*run) || !is_conclusive(row.outcome) || campaign.plans[run->plan].name != row.plan) continue;
     run->seed = row.seed;
     filters_[run->build].observe_verdict(profiled(*run).profile.features, row.fingerprint);
@@ -45,8 +49,9 @@ const ScheduledRun* RunScheduler::peek(std::uint64_t spare_bytes) {
   const std::uint64_t first_number = next_number_;
   for (int skipped = 0; queue_.empty(); next_number_ += campaign_.builds.size()) {
     if (!options_.shard.has(next_number_, campaign_.builds.size())) continue;
-    const std::optional<NumberedRun> first = numbered_run(campaign_, options_.seed, next_number_);
+    std::optional<NumberedRun> first = numbered_run(campaign_, options_.seed, next_number_);
     if (!first) return nullptr;
+    if (shares_.includes(first->plan)) first = assign_by_share(*first);
     if (is_sweep(*first) && done_.upper_bound(next_number_) == done_.end() && ++skipped > max_skipped &&
         std::ranges::none_of(campaign_.plans, is_endless)) {
       next_number_ = first_number;
@@ -57,13 +62,30 @@ const ScheduledRun* RunScheduler::peek(std::uint64_t spare_bytes) {
   return &queue_.front();
 }
 
+NumberedRun RunScheduler::assign_by_share(NumberedRun first) {
+  const auto begun = done_.lower_bound(first.number);
+  if (begun != done_.end() && begun->first < first.number + campaign_.builds.size()) {
+    if (shares_.includes(begun->second.plan)) first.plan = begun->second.plan;
+    return first;
+  }
+  const auto is_ready = [&](std::size_t plan) {
+    return !is_sweep({.plan = plan}) ||
+           std::ranges::any_of(sweeps_, [](auto& entry) { return entry.second.has_next(); });
+  };
+  first.plan = shares_.next(is_ready).value_or(first.plan);
+  shares_.take_turn(first.plan);
+  // The first seed of an entry depends on the number, so shards and resumed campaigns repeat no run.
+  first.seed = next_seeds_.try_emplace(first.plan, nemesis::Draw(first.seed).next_seed() / 2).first->second++;
+  return first;
+}
+
 void RunScheduler::schedule_round(const NumberedRun& first, std::uint64_t spare_bytes) {
   std::map<std::string, Group> groups;               // by target
   std::map<std::string, std::uint64_t> begun_seeds;  // of the groups that an interruption has left incomplete
   for (NumberedRun run = first; run.build < campaign_.builds.size(); ++run.build, ++run.number) {
     const std::string& target = campaign_.builds[run.build].target;
     if (done_.contains(run.number)) {
-      begun_seeds[target] = done_.at(run.number);
+      begun_seeds[target] = done_.at(run.number).seed;
     } else if (is_sweep(run)) {
       if (sweeps_.contains(run.build) && sweeps_.at(run.build).has_next()) queue_.push_back({.run = run});
     } else if (!options_.missing.contains(run.build)) {
@@ -215,6 +237,7 @@ void RunScheduler::interpret(std::uint64_t number, const std::filesystem::path& 
 
 RunProfile RunScheduler::finish(std::uint64_t number, const RunOutcome& outcome) {
   const auto [run, profile, is_simulated] = running_.extract(number).mapped();
+  shares_.finish(run.plan, outcome.cpu);
   if (outcome.results) {
     if (profile.is_long || !is_simulated || campaign_.deterministic)
       (profile.is_long ? long_time_ : short_time_) += outcome.results->ended;

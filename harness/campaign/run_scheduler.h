@@ -12,6 +12,8 @@
 // seed still determine a run completely. Builds of the same target get the same runs, so that they stay comparable.
 // What the campaign asks for explicitly, with `seeds` or `times`, is always executed.
 //
+// The entries with a `share` pool their numbers, and CpuShares decides which entry gets each.
+//
 // If the campaign mixes modes, simulations get half of the time of the CPUs or jobs, so the cheaper mode gets more
 // runs.
 
@@ -28,6 +30,7 @@
 #include <vector>
 
 #include "harness/batch/machine_use.h"
+#include "harness/campaign/cpu_shares.h"
 #include "harness/campaign/index/campaign_index.h"
 #include "harness/campaign/numbered_run.h"
 #include "harness/campaign/sweep/campaign_sweeps.h"
@@ -61,6 +64,7 @@ class RunScheduler {
   const ScheduledRun* peek(std::uint64_t spare_bytes = std::numeric_limits<std::uint64_t>::max());
   // Call it after peek() has returned a run. `left` is the rest of the budget. The id is the run's number.
   RunSpec start(std::chrono::nanoseconds left);
+  const NumberedRun& running(std::uint64_t number) const { return running_.at(number).run; }
   bool chose_to_simulate(std::uint64_t number) const {
     return running_.at(number).is_simulated && !campaign_.deterministic;
   }
@@ -82,6 +86,7 @@ class RunScheduler {
     Avoidance avoidance;
   };
 
+  NumberedRun assign_by_share(NumberedRun first);
   void schedule_round(const NumberedRun& first, std::uint64_t spare_bytes);
   Group choose(const Group& original, std::uint64_t spare_bytes);
   Group with_seed(Group group, std::uint64_t seed) const;
@@ -94,8 +99,8 @@ class RunScheduler {
 
   const Campaign& campaign_;
   const SchedulerOptions options_;
-  std::map<std::uint64_t, std::uint64_t> done_;  // seeds by run number
-  std::vector<FeatureFilter> filters_;           // by build
+  std::map<std::uint64_t, NumberedRun> done_;  // by number
+  std::vector<FeatureFilter> filters_;         // by build
   std::uint64_t next_number_ = 1;
   int skipped_in_a_row_ = 0;
   std::deque<ScheduledRun> queue_;
@@ -103,10 +108,12 @@ class RunScheduler {
   std::chrono::nanoseconds long_time_{0}, short_time_{0};  // of the finished runs
   int short_runs_ = 0;
   CampaignSweeps sweeps_;
-  std::optional<std::chrono::nanoseconds> left_;   // of the budget, at the last start
-  std::int64_t simulations_ = 0;                   // that were running then
-  std::chrono::nanoseconds simulation_credit_{0};  // their share so far, less what they have used
-  std::uint64_t round_ = 0;                        // the number of its first run
+  CpuShares shares_{campaign_};
+  std::map<std::size_t, std::uint64_t> next_seeds_;  // by plan, for those with a share
+  std::optional<std::chrono::nanoseconds> left_;     // of the budget, at the last start
+  std::int64_t simulations_ = 0;                     // that were running then
+  std::chrono::nanoseconds simulation_credit_{0};    // their share so far, less what they have used
+  std::uint64_t round_ = 0;                          // the number of its first run
   bool round_is_simulated_ = false;
 };
 

@@ -198,5 +198,75 @@ TEST_F(ModelCampaign, ReplacesARunThatDoesNotFitOnTheDisk) {
   EXPECT_EQ(avoided_.size(), 1U);
 }
 
+class SharedCampaign : public ModelCampaign {
+ protected:
+  SharedCampaign() {
+    campaign_.plans.resize(4, campaign_.plans.front());
+    for (std::size_t plan = 0; plan < 4; ++plan) {
+      campaign_.plans[plan].name = std::to_string(plan);
+      campaign_.plans[plan].share = std::array{1, 1, 2, 0}[plan];
+    }
+  }
+
+  // The runs of the first plan cost 1 s, and all others 10 s.
+  std::vector<RunRow> execute(std::size_t runs, std::vector<RunRow> rows = {}) {
+    RunScheduler scheduler(campaign_, options_, rows);
+    while (rows.size() < runs) {
+      const NumberedRun run = scheduler.peek()->run;
+      RunOutcome outcome = outcome_with("");
+      outcome.cpu = run.plan == 0 ? 1s : 10s;
+      scheduler.finish(scheduler.start(1h).id, outcome);
+      rows.push_back({.number = run.number, .plan = campaign_.plans[run.plan].name, .seed = run.seed});
+    }
+    return rows;
+  }
+};
+
+TEST_F(SharedCampaign, DividesCpuTimeBySharesAndRunsByWeights) {
+  const std::vector<RunRow> rows = execute(520);
+  for (const auto& [plan, runs] : {std::pair("0", 300), std::pair("1", 30), std::pair("2", 60), std::pair("3", 130)})
+    EXPECT_EQ(std::ranges::count(rows, plan, &RunRow::plan), runs) << plan;
+}
+
+TEST_F(SharedCampaign, GivesBuildsTheSameRunsAndRepeatsNoneInAnotherShardOrAfterResuming) {
+  campaign_.builds = {{}, {}};
+  std::map<std::pair<std::string, std::uint64_t>, int> runs;
+  for (options_.shard = {.k = 1, .n = 2}; options_.shard.k <= 2; ++options_.shard.k) {
+    for (const RunRow& row : execute(100, execute(43, execute(41)))) ++runs[{row.plan, row.seed}];
+  }
+  for (const auto& [run, count] : runs) EXPECT_EQ(count, 2) << run.first;
+}
+
+TEST_F(SharedCampaign, GivesASweepMoreOfALongerBudget) {
+  campaign_.plans = {{.share = 1}, {.file = sweep_scenario, .share = 1}};
+  for (const auto& [budget, expected] : {std::pair(5min, 4), std::pair(30min, 20), std::pair(480min, 50)}) {
+    campaign_.budget = budget;
+    CpuShares shares(campaign_);
+    int sweeps = 0;
+    for (int turn = 0; turn < 100; ++turn) {
+      const std::size_t plan = shares.next([](std::size_t) { return true; }).value();
+      shares.take_turn(plan);
+      sweeps += plan == 1 ? 1 : 0;
+    }
+    EXPECT_EQ(sweeps, expected);
+  }
+}
+
+TEST_F(SharedCampaign, GivesTheTurnsOfASweepThatCannotRunToTheOthers) {
+  campaign_.plans.push_back({.file = sweep_scenario, .share = 100});
+  EXPECT_EQ(execute(50).back().number, 50U);
+}
+
+TEST_F(ModelCampaign, ReservesTimeToStudyAFailureUnlessItListsItsRuns) {
+  campaign_.budget = 10min;
+  EXPECT_EQ(study_reserve(campaign_), 2min);
+  campaign_.replays = 4;
+  EXPECT_EQ(study_reserve(campaign_), 3min);
+  campaign_.shrink = 1h;
+  EXPECT_EQ(study_reserve(campaign_), 200s);
+  campaign_.plans[0].times = 5;
+  EXPECT_EQ(study_reserve(campaign_), 0s);
+}
+
 }  // namespace
 }  // namespace ordeal::harness

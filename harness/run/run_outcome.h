@@ -45,6 +45,7 @@ struct RunOutcome {
   std::optional<Results> results{};  // present if it ended as `checked` or `overloaded`
   std::string error{};               // the first line of its Failure
   std::string log{};                 // its standard error, for people
+  std::chrono::nanoseconds cpu{0};   // of the run and its nodes, if it was a child process
 
   bool saw_overload() const { return results && results->overloaded.count() > 0; }
   checker::Verdict verdict() const { return end == RunEnd::checked ? results->verdict : checker::Verdict::unknown; }

@@ -1,0 +1,42 @@
+#include "harness/campaign/cpu_shares.h"
+
+#include <algorithm>
+
+namespace ordeal::harness {
+
+CpuShares::CpuShares(const Campaign& campaign) {
+  // A sweep needs thousands of runs, so a short search gains little from it.
+  constexpr std::chrono::duration<double> budget_for_sweeps = std::chrono::hours(2);
+  for (std::size_t index = 0; index < campaign.plans.size() && campaign.seeds.empty(); ++index) {
+    const CampaignPlan& plan = campaign.plans[index];
+    const double part = plan.file == sweep_scenario ? std::min(1.0, campaign.budget / budget_for_sweeps) : 1;
+    if (plan.share > 0) accounts_[index].share = part * plan.share;
+  }
+}
+
+std::optional<std::size_t> CpuShares::next(const std::function<bool(std::size_t)>& is_ready) const {
+  constexpr double unknown_cost = 3;  // seconds
+  std::optional<std::size_t> best;
+  double least = 0;
+  for (const auto& [plan, account] : accounts_) {
+    const double mean_cost = account.finished > 0 ? account.seconds / account.finished : unknown_cost;
+    const double used = mean_cost * (account.turns + 1) / account.share;
+    if ((best && used >= least) || !is_ready(plan)) continue;
+    best = plan;
+    least = used;
+  }
+  return best;
+}
+
+void CpuShares::take_turn(std::size_t plan) {
+  if (includes(plan)) ++accounts_.at(plan).turns;
+}
+
+void CpuShares::finish(std::size_t plan, std::chrono::duration<double> cpu) {
+  constexpr double min_cost = 0.25;  // seconds; otherwise an entry whose runs are rejected would get every turn
+  if (!includes(plan)) return;
+  accounts_.at(plan).seconds += std::max(cpu.count(), min_cost);
+  ++accounts_.at(plan).finished;
+}
+
+}  // namespace ordeal::harness
