@@ -1,5 +1,8 @@
 // Deterministic mode as a user runs it.
 
+#include <fstream>
+#include <set>
+
 #include "harness/cli/testing/ordeal_program.h"
 #include "harness/cluster/builds/find_binary.h"
 #include "simulator/supervisor/simulate.h"
@@ -327,8 +330,6 @@ TEST_F(DeterministicMode, LetsACampaignReportAFailureInBothModes) {
 TEST_F(DeterministicMode, LetsGdbWatchAVariableInAThreadThatStartsLater) {
   write_all(folder_ / "count.c", R"(#include <pthread.h>
 #include <unistd.h>
-#include <fstream>
-#include <set>
 long ticks;
 void* tick(void* unused) { ticks += 7; return unused; }
 int main(void) { sleep(1); pthread_t thread; pthread_create(&thread, 0, tick, 0); sleep(1); return 3; }
