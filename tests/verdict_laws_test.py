@@ -217,6 +217,12 @@ class Campaigns(Project):
             self.expect(code, *self.campaign(self.scenario(write(1), READ), deterministic="auto", replays=1),
                         says="FAILED simulation trial" * code)
 
+    def test_a_storm_fails_only_a_broken_server(self):
+        self.target(nodes=1)
+        for trait, code in ("stale", 1), ("aborts", 1), (None, 0):
+            self.build(trait)
+            self.expect(code, *self.campaign("storm", seeds=[1, 2], replays=1), "--stop-on-failure")
+
     def test_a_failure_of_the_calibration_counts(self):
         self.build("races-once")
         self.target(calibration=None, nodes=1)

@@ -74,13 +74,8 @@ class ProfileChooser {
   Profile choose_for_storm() && {
     profile_.is_storm = true;
     choose_cluster();
-    scale_ = {.entries = log_uniform(random_, 4, 32), .episodes = 4};
-    // Such a snapshot takes several messages.
-    if (const std::uint64_t value = max_value_bytes(target_); focuses_on({snapshot_transfer}) && value > 0) {
-      scale_.batch_bytes = scale_.state_bytes = std::min({3 * mebibyte, 3 * value, target_.limits.state_bytes});
-      scale_.value_bytes = std::min(value, scale_.state_bytes);
-      profile_.transfer_time = 125ms * (scale_.batch_bytes / mebibyte);
-    }
+    scale_ = {.entries = log_uniform(random_, 4, 32), .episodes = 3};
+    if (focuses_on({snapshot_transfer})) choose_state_of_several_messages();
     choose_faults();
     choose_knobs();
     choose_timing(/*is_slow=*/true);
@@ -123,6 +118,13 @@ class ProfileChooser {
     profile_.min_voters = shrinks && target_.nodes.least == 1 ? 1 : 3;
   }
 
+  void choose_state_of_several_messages() {
+    const std::uint64_t value = max_value_bytes(target_);
+    scale_.batch_bytes = scale_.state_bytes = std::min({3 * mebibyte, 3 * value, target_.limits.state_bytes});
+    scale_.value_bytes = std::min(value, scale_.state_bytes);
+    profile_.transfer_time = 125ms * (scale_.batch_bytes / mebibyte);
+  }
+
   void choose_data() {
     const Pace pace = pace_of(target_);
     scale_.entries = log_uniform(random_, 4, one_in(8) ? most_entries : 256);
@@ -142,6 +144,7 @@ class ProfileChooser {
       profile_.transfer_time = 30ms * (scale_.pending_bytes / mebibyte);
       return;
     }
+    if (focuses_on({snapshot_transfer}) && one_in(2)) return choose_state_of_several_messages();
     scale_.batch_bytes = moves_data ? log_uniform(random_, most / (focuses_on({snapshot_transfer}) ? 64 : 32), most)
                                     : log_uniform(random_, 1024, most / 16);
     const std::uint64_t largest = std::min(limit, scale_.batch_bytes);
@@ -249,7 +252,9 @@ class ProfileChooser {
 
   void choose_age() {
     const bool lives_long = scale_.batch_bytes <= mebibyte && one_in(40);
-    const std::uint64_t episodes = lives_long ? log_uniform(random_, 50, 400) : log_uniform(random_, 4, 8);
+    std::uint64_t episodes = lives_long ? log_uniform(random_, 50, 400) : log_uniform(random_, 3, 6);
+    if (scale_.batch_bytes + scale_.pending_bytes > 16 * mebibyte)
+      episodes = 2;  // each costs as much as a small script
     // On a slow target, a campaign gains more from another profile than from another episode.
     scale_.episodes = static_cast<std::uint64_t>(std::ceil(static_cast<double>(episodes) / profile_.pace.slowdown));
   }

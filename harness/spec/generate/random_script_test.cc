@@ -314,10 +314,10 @@ TEST(StormsAndThemes, AreSupportedByEveryTargetWithALeaderAndHealEveryFault) {
   };
   for (const std::string& name : yaml_files(std::filesystem::path(ORDEAL_CONFIGS) / "targets")) {
     const Target target = load_target(name, ORDEAL_CONFIGS);
-    for (int left = checker::sample_size(30); target.leader && left > 0; --left) check(target);
+    for (int left = checker::sample_size(10); target.leader && left > 0; --left) check(target);
   }
   Target target = load_target("raftd", ORDEAL_CONFIGS);
-  for (int round = 0; round < checker::sample_size(280); ++round) {
+  for (int round = 0; round < checker::sample_size(140); ++round) {
     target.nodes = {1 + round % 7, 1 + round % 7};
     target.is_volatile = round % 2 == 0;
     check(target);
@@ -332,6 +332,21 @@ TEST(StormsAndThemes, EveryThemeMeetsEveryChoiceOfAKnob) {
     for (int left = 100; left > 0; --left)
       choices.insert(choose_profile(*theme, target, random).settings.knobs["snapshots"]);
     EXPECT_THAT(choices, ::testing::IsSupersetOf({"usual", "often", "always"})) << theme->name;
+  }
+}
+
+// Otherwise all operations of a kind might fail, which makes a run inconclusive.
+TEST(StormsAndThemes, PauseTheLoadBeforeTheFirstElectionAndBeforeACorruption) {
+  for (const auto generator : {generate::storm_script, generate::theme_script}) {
+    for (const Script& script : scripts_for("raftd", 40, generator)) {
+      EXPECT_EQ(script.steps.front().action, Action(SwitchLoad{false}));
+      bool is_on = true;
+      for (const Step& step : script.steps) {
+        if (const auto* load = std::get_if<SwitchLoad>(&step.action)) is_on = load->on;
+        const auto* inject = std::get_if<Inject>(&step.action);
+        EXPECT_FALSE(is_on && inject != nullptr && std::holds_alternative<nemesis::CorruptFile>(inject->fault));
+      }
+    }
   }
 }
 

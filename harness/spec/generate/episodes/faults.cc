@@ -135,6 +135,7 @@ void Generator::corrupt_bare_majority() {
   const bool is_offered =
       !target_.corruptible.empty() && why_excluded(nemesis::FaultSpec{nemesis::CorruptFileSpec{}}, target_).empty();
   if (!is_offered || !profile_.has_disk_faults || largest_minority() == 0 || one_in(3)) return;
+  if (is_mostly_idle()) switch_load(false);
   const auto [behind, loyal] = split(shuffled(followers()), largest_minority());
   const auto [survivor, others] = split(joined(loyal, {leader_}), 1);
   const Heal partition = fail(behind, Failure::partition).fault;

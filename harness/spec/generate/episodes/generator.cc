@@ -13,6 +13,7 @@ std::vector<script::Step> Generator::generate() && {
   constexpr std::size_t max_steps = 19'000;  // leaves room for the end within what a scenario file may have
   const std::vector<Activity> activities = supported_activities(target_);
   voters_ = nemesis::VotingGroup::of_cluster(node_names(profile_.settings.nodes)).voters();
+  if (is_mostly_idle()) switch_load(false);
   await_leader();
   commit();
   if (profile_.theme == nullptr) fill_state();
@@ -20,14 +21,17 @@ std::vector<script::Step> Generator::generate() && {
     const std::size_t earlier_requests = in_flight_.size();
     if (profile_.is_storm) {
       storm_round();
+      if (profile_.scale.state_bytes > 0) episode(profile_.focus);  // a move rarely falls within a transfer of data
     } else if (profile_.theme != nullptr && largest_minority() > 0) {
+      switch_load(false);
       themed_episode(profile_.theme->kind);
     } else {
       // New entries repair much of what a fault has left behind, so some episodes meet an idle cluster.
       if (one_in(2)) switch_load(one_in(2));
       // The settings for saving snapshots also suit installing them.
       const bool installs = profile_.focus == Activity::snapshot_save && one_in(2);
-      episode(one_in(3) ? random_.one_of(activities) : installs ? Activity::snapshot_transfer : profile_.focus);
+      const bool digresses = left < profile_.scale.episodes && one_in(3);
+      episode(digresses ? random_.one_of(activities) : installs ? Activity::snapshot_transfer : profile_.focus);
     }
     receive_oldest(earlier_requests);
   }

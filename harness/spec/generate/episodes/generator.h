@@ -104,9 +104,12 @@ class Generator : Builder {
   struct Storm;
   enum class Move : std::uint8_t;
   void storm_round();
-  void continue_without_leader();
+  void continue_without_leader(bool must_elect);
   void restore_members();
   void storm_wave(const Storm& storm);
+  void wait_for_hops(const Storm& storm, int most);
+  void start_writes(const Storm& storm);
+  void depose_leader(const Storm& storm);
   void find_storm_leader(const Storm& storm, bool is_new);
   void make_move(const Storm& storm, Move move);
 
@@ -199,6 +202,8 @@ class Generator : Builder {
   // Writes at `leader`, and then reads the same key at nodes that may not know of that leader or write yet.
   void provoke_stale_reads(const Names& stale, const std::string& leader);
   void switch_load(bool on);
+  // Such a script pauses the load during planned outages, or most of its operations would fail.
+  bool is_mostly_idle() const { return profile_.theme != nullptr || profile_.is_storm; }
 
   const Profile& profile_;
   const Target& target_;

@@ -22,7 +22,9 @@ void Generator::episode(Activity first) {
   prepare(first);
   if (!target_.roles.empty() && !one_in(3)) fail_other_role();
   perform(first);
-  for (std::uint64_t left = random_.below(4); left > 0; --left) perform(next_activity());
+  // The next election would hide that an interrupted transfer never resumes.
+  const bool must_resume = !absences_.empty() && absences_.back().missed_bytes > large_transfer && one_in(2);
+  for (std::uint64_t left = must_resume ? 0 : random_.below(4); left > 0; --left) perform(next_activity());
   verify();
 }
 

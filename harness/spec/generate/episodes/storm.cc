@@ -33,16 +33,20 @@ struct Generator::Storm {
 
 void Generator::storm_round() {
   restore_members();
-  switch_load(one_in(4));
+  switch_load(one_in(3));
   Storm storm{.moves = {Move::fail}, .learners = learners_};
   for (const Move move : {Move::fail, Move::restart, Move::degrade, Move::transfer, Move::batch, Move::action})
     storm.moves.insert(storm.moves.end(), random_.one_of(std::array{0U, 0U, 1U, 3U}), move);
   if (profile_.changes_members) storm.moves.insert(storm.moves.end(), storm.moves.size() / 4 + 1, Move::change_members);
-  const int waves = random_.between(1, 4);
+  const int waves = random_.between(1, 3);
   std::multimap<int, Heal> faults;  // by the wave before which they heal
   if (members().size() > 1 && std::ranges::count(profile_.degradations, Degradation::delay) > 0 && !one_in(3)) {
     storm.hop = timeouts(random_.between(5, 18));
     faults.emplace(waves, delay(members(), members(), storm.hop));
+  }
+  if (std::ranges::count(profile_.degradations, Degradation::slow_disk) > 0 && one_in(2)) {
+    const milliseconds lag = timeouts(random_.between(5, 30));
+    faults.emplace(waves, inject(nemesis::SlowDisk{{}, lag}, one_in(3) ? members() : Names{random_.one_of(voters_)}));
   }
   // Each wave gives all members new names. These are the latest names for which it is known who votes.
   Names known_voters = joined({leader_}, voters_);
@@ -56,9 +60,17 @@ void Generator::storm_round() {
       storm.removable = split(one_in(3) ? shuffled(known_voters) : known_voters, profile_.min_voters).second;
     storm_wave(storm);
     for (const Heal& fault : std::exchange(degradations_, {})) faults.emplace(wave + (one_in(4) ? 2 : 1), fault);
+    std::size_t dispensable = known_voters.size() / 3;  // a wave without a majority would be wasted
+    for (const Absence& absence : std::exchange(absences_, {})) {
+      const bool lasts = absence.nodes.size() <= dispensable && one_in(2);
+      if (lasts) dispensable -= absence.nodes.size();
+      faults.emplace(wave + (lasts ? 2 : 1), absence.fault);
+    }
   }
   for (const auto& [wave, fault] : faults) degradations_.push_back(fault);
-  if (voters_.size() > 2 && one_in(2)) continue_without_leader();
+  const bool may_have_shrunk = std::ranges::count(attempts_, Change::remove, &script::ChangeMember::kind) > 0;
+  if (voters_.size() > 2 && !one_in(3))
+    continue_without_leader(/*must_elect=*/known_voters.size() > 2 && !may_have_shrunk);
   suspect_ = one_in(2) ? leader_ : voters_.back();
   if (!attempts_.empty() || !storm.learners.empty()) {
     voters_ = known_voters;
@@ -66,16 +78,17 @@ void Generator::storm_round() {
     learners_ = storm.learners;
   }
   verify();
-  if (one_in(2)) require_every_voter_leads();
+  if (one_in(3)) require_every_voter_leads();
 }
 
 // A leader that stays would repair what only a part of the cluster has. The next leader reveals it instead.
-void Generator::continue_without_leader() {
+void Generator::continue_without_leader(bool must_elect) {
   const Heal partition = fail({leader_}, Failure::partition).fault;
   heal_everything();
   degradations_.push_back(partition);
   const script::Leader other{name('L'), with_non_voters({leader_})};
-  add(script::Await{other, timeouts(400), /*may_not_happen=*/true});
+  add(script::Await{other, must_elect ? progress_bound() : timeouts(400), /*may_not_happen=*/!must_elect});
+  invoke(other.name, Op::read);
   provoke_stale_reads({leader_}, other.name);
 }
 
@@ -91,30 +104,66 @@ void Generator::restore_members() {
 
 void Generator::storm_wave(const Storm& storm) {
   const std::string old = leader_;
-  if (voters_.size() > 1 && one_in(3)) {
-    degradations_.push_back(fail(split(voters_, up_to(voters_.size() / 2)).first, Failure::partition).fault);
-    maybe_change_clocks({old});
-    make_move(storm,
-              random_.one_of(std::array{Move::change_members, Move::change_members, Move::batch, Move::degrade}));
-    send(old, Op::write, fresh_key());
-    find_storm_leader(storm, /*is_new=*/true);
+  if (voters_.size() > 1 && random_.below(5) < 2) {
+    depose_leader(storm);
   } else {
-    if (one_in(4)) degradations_.push_back(fail({voters_.back()}, random_.one_of(profile_.failures)).fault);
-    if (target_.transfer && !one_in(3)) {
+    if (one_in(4)) absences_.push_back(fail({voters_.back()}, random_.one_of(profile_.failures)));
+    if (target_.transfer && one_in(2)) {
       make_move(storm, Move::transfer);
       std::swap(voters_.front(), voters_.back());
       leader_ = voters_.front();
+      wait_for_hops(storm, 4);
     } else {
-      send(old, Op::write);
+      start_writes(storm);
     }
-    const milliseconds up_to_four_hops = (storm.hop + 1ms) * random_.between(1, 16) / 4;
-    wait(up_to_four_hops, up_to_four_hops);
   }
   for (int left = random_.between(1, 3); left > 0; --left) make_move(storm, random_.one_of(storm.moves));
   if (one_in(2)) send(leader_, Op::read);
   send(leader_, Op::write, one_in(2) ? "x" : fresh_key());
   wait(timeouts(20), timeouts(150));
   send(one_in(2) ? old : voters_.back(), Op::read);
+}
+
+void Generator::wait_for_hops(const Storm& storm, int most) {
+  const milliseconds time = (storm.hop + 1ms) * random_.between(1, 4 * most) / 4;
+  wait(time, time);
+}
+
+// The next step meets writes that are in flight, or that have just been acknowledged.
+void Generator::start_writes(const Storm& storm) {
+  if (one_in(2)) {
+    make_move(storm, Move::batch);
+    return wait_for_hops(storm, 2);
+  }
+  send(leader_, Op::write, fresh_key());
+  invoke(leader_, Op::write);
+  if (one_in(2)) read_in_all_modes(voters_.back());
+}
+
+// The leader loses its majority, at once or link by link, and acts until another node is elected.
+void Generator::depose_leader(const Storm& storm) {
+  const std::string old = leader_;
+  const auto [loyal, others] = split(voters_, up_to(voters_.size() / 2));
+  if (one_in(4)) {
+    degradations_.push_back(cut(loyal, {others.front()}));
+    wait(timeouts(100), timeouts(300));
+  } else {
+    start_writes(storm);
+  }
+  absences_.push_back({loyal, one_in(3) ? drop(loyal, others) : cut(loyal, with_non_voters(others))});
+  maybe_change_clocks({old});
+  make_move(storm, random_.one_of(std::array{Move::change_members, Move::change_members, Move::batch, Move::degrade}));
+  send(old, Op::write, fresh_key());
+  if (one_in(2)) {
+    wait_for_hops(storm, 1);
+    restart({one_in(2) ? old : others.back()});
+  }
+  // A leader that sleeps has no chance to step down.
+  const Heal paused = profile_.has(Failure::pause) && one_in(2) ? fail({old}, Failure::pause).fault : Heal{};
+  find_storm_leader(storm, /*is_new=*/true);
+  send(leader_, Op::read);
+  if (!paused.names.empty() || one_in(2)) provoke_stale_reads({old}, leader_);
+  heal(paused);
 }
 
 // Unlike await_leader(), it also considers the nodes that have failed or may have been removed.
@@ -128,11 +177,12 @@ void Generator::find_storm_leader(const Storm& storm, bool is_new) {
 // The moves of a wave concentrate on the leader and one peer.
 void Generator::make_move(const Storm& storm, Move move) {
   const std::string peer = voters_.back();
-  const Names others = joined({peer}, followers()), some = joined({peer}, random_subset(voters_));
-  const Names victims = random_.one_of(std::array<Names, 6>{{{leader_}, {leader_}, {peer}, {peer}, others, some}});
+  const Names others = joined({peer}, without(voters_, {leader_})), some = joined({peer}, random_subset(voters_));
+  const Names victims =
+      random_.one_of(std::array<Names, 7>{{{leader_}, {leader_}, {peer}, {peer}, others, some, voters_}});
   switch (move) {
     case Move::fail:
-      return degradations_.push_back(fail(victims, random_.one_of(profile_.failures)).fault);
+      return absences_.push_back(fail(victims, random_.one_of(profile_.failures)));
     case Move::restart:
       return restart(victims);
     case Move::degrade:
@@ -141,7 +191,10 @@ void Generator::make_move(const Storm& storm, Move move) {
       if (target_.transfer && peer != leader_) transfer(leader_, peer, 10ms);
       return;
     case Move::change_members:
-      if (!storm.learners.empty() && one_in(2)) return attempt(Change::promote, storm.learners.front(), leader_, 30ms);
+      if (!storm.learners.empty() && !one_in(4)) {
+        if (!one_in(3)) absences_.push_back(fail(storm.learners, Failure::partition));
+        return attempt(Change::promote, storm.learners.front(), leader_, 30ms);
+      }
       for (const std::string& node : shuffled(storm.removable)) {
         attempt(Change::remove, node, leader_, 30ms);
         if (one_in(5)) break;

@@ -14,7 +14,6 @@ void Generator::themed_episode(Theme::Kind kind) {
   constexpr void (G::* by_kind[])(){&G::alternating_majorities, &G::restart_voters,       &G::delayed_votes,
                                     &G::competing_candidates,   &G::disruptive_candidate, &G::lagging_leader,
                                     &G::reordered_messages,     &G::failed_transfer};
-  switch_load(false);
   random_.shuffle(voters_);
   (this->*by_kind[static_cast<std::size_t>(kind)])();
   verify();
@@ -124,13 +123,14 @@ void Generator::reordered_messages() {
   if (one_in(4)) std::swap(sender, receiver);
   const milliseconds lag = timeouts(200);
   const Heal reordering = delay(sender, receiver, lag, /*reorder=*/true);
+  const Heal of_responses = one_in(2) ? delay(receiver, sender, lag / 2, /*reorder=*/true) : Heal{};
   for (int left = 10; left > 0; --left) {
     invoke(leader_, Op::write);
     wait(lag / 30, lag / 15);
   }
   const Heal down = crash(without(present(), receiver));
   wait(lag + 100ms, lag + 200ms);
-  heal(reordering);
+  heal({reordering, of_responses});
   heal(down);
 }
 
@@ -143,7 +143,7 @@ void Generator::failed_transfer() {
   invoke(leader_, Op::write);
   const auto [leaving, staying] = split(shuffled(others), largest_minority());
   absences_.push_back({leaving, crash(leaving)});
-  restart(staying);
+  restart(one_in(3) ? staying : joined(staying, successor));  // discards the messages that wait to be sent
   heal(one_way);
   await_leader();
   commit();
