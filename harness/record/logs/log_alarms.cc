@@ -152,6 +152,7 @@ std::vector<LogAlarm> scan_file(const std::filesystem::path& file, Scanner scann
   return scanner.take();
 }
 
+// The file begins with the number of alarms, so that a full disk cannot lose one unnoticed.
 std::filesystem::path stored_alarms_file(std::filesystem::path log) {
   return log.replace_extension("alarms");
 }
@@ -159,9 +160,13 @@ std::filesystem::path stored_alarms_file(std::filesystem::path log) {
 std::vector<LogAlarm> alarms_in_log(const std::filesystem::path& log, Scanner scanner) {
   std::ifstream stored(stored_alarms_file(log));
   if (!stored) return scan_file(log, std::move(scanner));
+  std::size_t count = 0;
+  const bool has_count = static_cast<bool>(stored >> count);
   std::vector<LogAlarm> alarms;
   for (LogAlarm alarm; stored >> alarm.line >> std::quoted(alarm.permitted_because) >> std::quoted(alarm.text);)
     alarms.push_back(alarm);
+  if (!has_count || alarms.size() != count)
+    throw std::runtime_error(stored_alarms_file(log).string() + " is incomplete; the disk may have been full");
   return alarms;
 }
 
@@ -248,6 +253,7 @@ void redact_log(const std::filesystem::path& log, const AlarmMatcher& alarms) {
   redact_file(log, /*numbers_secrets=*/has_raft_events);
   if (scan_file(log, scanner) == original) return;
   std::ofstream stored(stored_alarms_file(log));
+  stored << original.size() << '\n';
   for (const LogAlarm& alarm : original)
     stored << alarm.line << ' ' << std::quoted(alarm.permitted_because) << ' ' << std::quoted(alarm.text) << '\n';
 }

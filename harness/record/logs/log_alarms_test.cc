@@ -193,5 +193,17 @@ TEST(LogAlarms, RedactionNeitherHidesNorCreatesAnAlarm) {
     EXPECT_EQ(content_of(file).find("kvstore_1"), std::string::npos) << file;
 }
 
+TEST(LogAlarms, AlarmsThatWereOnlyPartlyStoredAreAnError) {
+  add_secret("kvstore_2");
+  const std::vector<std::string> texts{"kvstore_2 lost"};
+  const TemporaryDirectory run;
+  run.write("nodes/n1/stderr.log", "kvstore_2 lost it\n");
+  redact_log(run.path() / "nodes/n1/stderr.log", {texts, {}});
+  for (const unsigned size : {12U, 2U, 0U}) {
+    std::filesystem::resize_file(run.path() / "nodes/n1/stderr.alarms", size);
+    EXPECT_THROW(scan_logs(run.path(), texts), std::runtime_error) << size;
+  }
+}
+
 }  // namespace
 }  // namespace ordeal::harness
