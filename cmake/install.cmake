@@ -20,8 +20,7 @@ link_into_build(mutants target-raftd/mutants)
 install(TARGETS ordeal raftd RUNTIME DESTINATION bin)
 install(DIRECTORY configs DESTINATION share/ordeal PATTERN __pycache__ EXCLUDE
         PATTERN "*.sh" PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
-install(DIRECTORY target-raftd/mutants DESTINATION share/ordeal FILES_MATCHING PATTERN "*.patch" PATTERN scores.json
-        PATTERN builds.yaml)
+install(DIRECTORY target-raftd/mutants DESTINATION share/ordeal FILES_MATCHING PATTERN "*.patch" PATTERN builds.yaml)
 install(FILES harness/cli/completion/ordeal.bash DESTINATION share/bash-completion/completions RENAME ordeal)
 install(FILES harness/cli/completion/_ordeal DESTINATION share/zsh/site-functions)
 install(FILES harness/cli/completion/ordeal.fish DESTINATION share/fish/vendor_completions.d)

@@ -23,6 +23,10 @@ if(has_simulator AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize=")  # as in a relea
   script_test(Installation.WorksFromTheArchive installed_test.sh archive ${PROJECT_BINARY_DIR} PROPERTIES COST 100)
   script_test(CiJobs.GuardAServerInItsOwnRepository ci_test.py ${PROJECT_BINARY_DIR} PROPERTIES COST 100)
 endif()
+if(has_simulator)
+  set_target_properties(raftd-mutant-equiv-probes PROPERTIES EXCLUDE_FROM_ALL OFF)
+  script_test(Benchmark.ScoresTheGenerators benchmark_test.py $<TARGET_FILE:ordeal> PROPERTIES COST 100)
+endif()
 
 # One example runs at a time, because their compilers use all CPUs.
 file(GLOB examples CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/configs/libraries/*)

@@ -14,7 +14,6 @@
 
 #include "checker/pipeline/catalogue.h"
 #include "harness/campaign/mutants/mutant_directory.h"
-#include "harness/campaign/mutants/scores_table.h"
 #include "harness/cli/fault_list.h"
 #include "harness/cli/file_kinds.h"
 #include "harness/cli/one_of.h"
@@ -141,10 +140,9 @@ int list_aliases(bool json, bool markdown) {
 int list_mutants(bool json) {
   std::vector<Mutant> mutants = load_mutants(mutant_directory());
   std::ranges::stable_sort(mutants, {}, &Mutant::tier);
-  const Scores scores = load_scores(mutant_directory());
   boost::json::array list;
   for (const Mutant& mutant : mutants) {
-    const std::string status = known_status(mutant, scores);
+    const std::string status = (mutant.tier == Tier::control ? "must pass " : "tested with ") + mutant.plan;
     if (json) {
       list.push_back({{"name", mutant.name},
                       {"tier", to_string(mutant.tier)},

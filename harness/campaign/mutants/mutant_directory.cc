@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "harness/campaign/mutants/scores_json.h"
 #include "harness/cluster/builds/find_binary.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
@@ -32,12 +31,6 @@ std::vector<Mutant> load_mutants(const fs::path& folder) {
     mutants.push_back(parse_mutant(read_input_file(patch, "mutant"), patch.stem().string(), quotable_path(patch)));
   }
   return mutants;
-}
-
-Scores load_scores(const fs::path& folder) {
-  const fs::path file = folder / "scores.json";
-  if (!fs::exists(file)) return {};
-  return scores_from_json(read_input_file(file, "scores file"), quotable_path(file));
 }
 
 fs::path mutant_binary(const std::string& name, const fs::path& folder, const fs::path& program) {

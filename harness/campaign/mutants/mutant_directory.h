@@ -1,4 +1,4 @@
-// Where the mutants, their programs, their plans and their scores are. Any thread.
+// Where the mutants, their programs and their plans are. Any thread.
 
 #pragma once
 
@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "harness/campaign/mutants/mutant.h"
-#include "harness/campaign/mutants/score.h"
 
 namespace ordeal::harness {
 
@@ -18,9 +17,6 @@ std::vector<Mutant> load_mutants(const std::filesystem::path& folder);
 // slash is the path of any build. Throws ConfigError if it is missing, and warns if it is older than its patch.
 std::filesystem::path mutant_binary(const std::string& name, const std::filesystem::path& folder,
                                     const std::filesystem::path& program);
-
-// The scores that were last committed (scores.json in the folder of mutants); empty: there are none yet.
-Scores load_scores(const std::filesystem::path& folder);
 
 // The file of a plan that a header or --plan names: NAME is in configs/campaigns, configs/mutants or configs;
 // scenarios/NAME is configs/scenarios/NAME.yaml; any other name with a slash or the ending .yaml is a path from the

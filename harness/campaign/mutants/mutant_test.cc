@@ -86,7 +86,6 @@ TEST(Mutant, EveryPatchOfTheRepositoryCanBeReadAndNamesAPlanThatExists) {
     SCOPED_TRACE(mutant.name);
     EXPECT_NO_THROW(find_mutant_plan(mutant.plan, ORDEAL_CONFIGS));
   }
-  EXPECT_NO_THROW(load_scores(MUTANTS));
 }
 
 TEST(Mutant, APlanIsANameAScenarioOrAPath) {

@@ -3,12 +3,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
-#include <boost/json/value_to.hpp>
 
-#include "harness/spec/schema/config_error.h"
 #include "harness/text/escape.h"
 
 namespace ordeal::harness {
@@ -48,57 +45,10 @@ std::string lines_of(const std::vector<Score>& scores) {
   return lines;
 }
 
-// A field that is missing or null has the default value.
-template <typename Value>
-Value field_in(const json::value& object, const char* name) {
-  const json::value* value = object.as_object().if_contains(name);
-  return value == nullptr || value->is_null() ? Value{} : json::value_to<Value>(*value);
-}
-
-MutantScore mutant_of(const json::value& object) {
-  const auto status = field_in<std::string>(object, "status");
-  return {.name = field_in<std::string>(object, "name"),
-          .tier = parse_tier(field_in<std::string>(object, "tier"), "tier"),
-          .plan = field_in<std::string>(object, "plan"),
-          .status = status == "killed"   ? MutantStatus::killed
-                    : status == "broken" ? MutantStatus::broken
-                                         : MutantStatus::survived,
-          .by = field_in<std::string>(object, "by"),
-          .median_s = field_in<std::optional<double>>(object, "median_s"),
-          .max_s = field_in<std::optional<double>>(object, "max_s"),
-          .kills_s = field_in<std::vector<double>>(object, "kills_s"),
-          .runs = field_in<int>(object, "runs"),
-          .seeds = field_in<int>(object, "seeds"),
-          .killed_seeds = field_in<int>(object, "killed_seeds"),
-          .load_s = field_in<double>(object, "load_s"),
-          .detail = field_in<std::string>(object, "detail")};
-}
-
-ControlScore control_of(const json::value& object) {
-  return {.name = field_in<std::string>(object, "name"),
-          .status = field_in<std::string>(object, "status"),
-          .runs = field_in<int>(object, "runs"),
-          .load_s = field_in<double>(object, "load_s"),
-          .detail = field_in<std::string>(object, "detail")};
-}
-
 }  // namespace
 
 std::string to_json(const Scores& scores) {
   return fmt::format("{{\"mutants\":[{}],\n\"controls\":[{}]}}\n", lines_of(scores.mutants), lines_of(scores.controls));
-}
-
-Scores scores_from_json(std::string_view content, const std::string& file) {
-  Scores scores;
-  try {
-    const json::value value = json::parse({content.data(), content.size()});
-    for (const json::value& one : value.at("mutants").as_array()) scores.mutants.push_back(mutant_of(one));
-    for (const json::value& one : value.at("controls").as_array()) scores.controls.push_back(control_of(one));
-  } catch (const std::exception& error) {
-    throw ConfigError(fmt::format("{}: invalid scores file ({}); regenerate it with `ordeal mutants --json {}`", file,
-                                  error.what(), file));
-  }
-  return scores;
 }
 
 }  // namespace ordeal::harness

@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include "harness/campaign/mutants/scores_table.h"
-#include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
 namespace {
@@ -43,30 +42,6 @@ TEST(ScoresJson, IsOneObjectWithALineForEach) {
             "\"\"}],\n"
             "\"controls\":[\n"
             "  {\"name\":\"clean\",\"status\":\"valid\",\"runs\":18,\"load_s\":360.0,\"detail\":\"\"}]}\n");
-}
-
-TEST(ScoresJson, ReadsBackWhatItWrote) {
-  const std::string text = to_json(sample());
-  EXPECT_EQ(to_json(scores_from_json(text, "scores.json")), text);
-}
-
-TEST(ScoresJson, RefusesWhatIsNoTableOfScores) {
-  for (const char* text : {"", "{", "[]", "{\"mutants\":[]}", "{\"mutants\":[{\"name\":3}],\"controls\":[]}",
-                           "{\"mutants\":[{\"name\":\"a\",\"tier\":\"T9\"}],\"controls\":[]}"}) {
-    SCOPED_TRACE(text);
-    EXPECT_THROW(scores_from_json(text, "scores.json"), ConfigError);
-  }
-}
-
-TEST(ScoresTable, SaysWhatIsKnownOfEachMutant) {
-  Mutant mutant;
-  const auto status = [&](const std::string& name) {
-    mutant.name = name;
-    return known_status(mutant, sample());
-  };
-  EXPECT_EQ(status("read-follower"), "killed by linearizable, 3.2 s (at most 8.0 s)");
-  EXPECT_EQ(status("fig8"), "survived 3 x 120 s of load");
-  EXPECT_EQ(status("new"), "not scored yet");
 }
 
 TEST(ScoresTable, CountsByTierAndListsControls) {

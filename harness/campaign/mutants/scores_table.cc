@@ -67,32 +67,7 @@ std::string share_by_time(const Scores& scores) {
   return fmt::format("  share of seeds that killed their mutant within {}\n", text);
 }
 
-std::string status_in_words(const MutantScore& score) {
-  switch (score.status) {
-    case MutantStatus::killed:
-      return fmt::format("killed by {}, {} (at most {})", score.by, seconds_text(score.median_s),
-                         seconds_text(score.max_s));
-    case MutantStatus::broken:
-      return "broken: " + shortened(score.detail);
-    case MutantStatus::survived:
-      break;
-  }
-  const double per_seed = score.seeds > 0 ? score.load_s / score.seeds : 0;
-  if (score.killed_seeds == 0) return fmt::format("survived {} x {} of load", score.seeds, seconds_text(per_seed));
-  return fmt::format("survived; {} of {} seeds killed it, by {}", score.killed_seeds, score.seeds, score.by);
-}
-
 }  // namespace
-
-std::string known_status(const Mutant& mutant, const Scores& scores) {
-  for (const MutantScore& score : scores.mutants) {
-    if (score.name == mutant.name) return status_in_words(score);
-  }
-  for (const ControlScore& score : scores.controls) {
-    if (score.name == mutant.name) return fmt::format("{} in {} runs", score.status, score.runs);
-  }
-  return "not scored yet";
-}
 
 std::string scores_table(const Scores& scores) {
   const std::size_t width = longest_name(scores);

@@ -12,7 +12,4 @@ namespace ordeal::harness {
 // One row for each mutant, one line for each tier ("T1 8 of 9 killed"), and one row for each control.
 std::string scores_table(const Scores& scores);
 
-// For `ordeal list mutants`: "killed by linearizable, 3.4 s (at most 8 s)", or that it was not measured yet.
-std::string known_status(const Mutant& mutant, const Scores& scores);
-
 }  // namespace ordeal::harness
