@@ -198,9 +198,11 @@ void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs) 
   keys.add("replays", campaign.replays, an_integer(0, 1000),
            "Number of times that each new failure is replayed after the search. A deterministic campaign makes these "
            "replays in real time, and takes 0 to mean 4");
-  keys.add("explain", campaign.explain, a_duration(),
-           "Total time for [experiments](../guides/find-the-cause.md) on new failures after the search",
-           {.by_default = "a fifth of the time spent, at most `10m`; none if under 50 s were spent", .word = "no"});
+  keys.add(
+      "explain", campaign.explain, a_duration(),
+      "Total time for [experiments](../guides/find-the-cause.md) on new failures after the search",
+      {.by_default = "a fifth of the time spent, at most `10m` or the rest of the budget; none if that is under 10 s",
+       .word = "no"});
   if (keys.has_word()) campaign.explain.emplace(0);
   keys.add("shrink", campaign.shrink, a_duration(),
            "Total time for [shrinking](../guides/replay-and-shrink.md) one run of each new failure, after the replays",
@@ -217,10 +219,12 @@ void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs) 
 
 }  // namespace
 
+constexpr std::chrono::seconds min_explain_budget{10};
+
 std::chrono::nanoseconds explain_budget(const Campaign& campaign, std::chrono::duration<double> searched) {
   using std::chrono::seconds;
   const seconds share = std::min(floor<seconds>(searched / 5), seconds(600));
-  return campaign.explain.value_or(share < seconds(10) ? seconds(0) : share);
+  return campaign.explain.value_or(share < min_explain_budget ? seconds(0) : share);
 }
 
 std::chrono::nanoseconds study_reserve(const Campaign& campaign) {
@@ -229,6 +233,13 @@ std::chrono::nanoseconds study_reserve(const Campaign& campaign) {
   const bool replays = campaign.replays > 0 || campaign.deterministic || campaign.mixes_modes;
   const nanoseconds for_replays = std::min<nanoseconds>(campaign.budget / 10, std::chrono::minutes(replays ? 5 : 0));
   return std::min(campaign.budget / 3, explain_budget(campaign, campaign.budget) + for_replays + campaign.shrink);
+}
+
+std::chrono::nanoseconds time_for_experiments(const Campaign& campaign, std::chrono::duration<double> searched) {
+  const std::chrono::nanoseconds wanted = explain_budget(campaign, searched);
+  if (campaign.explain || study_reserve(campaign).count() == 0) return wanted;
+  const std::chrono::nanoseconds left = floor<std::chrono::seconds>(campaign.budget - searched);
+  return left < min_explain_budget ? std::chrono::nanoseconds(0) : std::min(wanted, left);
 }
 
 Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs::path& config_directory) {

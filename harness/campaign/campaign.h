@@ -81,6 +81,9 @@ std::chrono::nanoseconds explain_budget(const Campaign& campaign, std::chrono::d
 // budget. At most a third of the budget, and 0 unless the campaign has an entry that would run without end.
 std::chrono::nanoseconds study_reserve(const Campaign& campaign);
 
+// Like explain_budget(), but the default also ends with the budget, in case a failure came too late for the reserve.
+std::chrono::nanoseconds time_for_experiments(const Campaign& campaign, std::chrono::duration<double> searched);
+
 // Throws ConfigError with the message `file:line:column: key: what is wrong; what would be right`. `config_directory`
 // contains the plans and scenarios that are named without a path.
 Campaign parse_campaign(std::string_view yaml, const std::string& file, const std::filesystem::path& config_directory);

@@ -108,7 +108,7 @@ class LocalCampaign {
                             .seed = run.seed,
                             .started = utc_text(std::chrono::system_clock::now()),
                             .folder = fmt::format("{}/{:05}", row_.folder, run.number)};
-    RunSpec spec = scheduler_.start(left);
+    RunSpec spec = scheduler_.start(left, reserved_);
     if (campaign_.plans[run.plan].file == sweep_scenario) running_[run.number].seed = spec.test.seed();
     coverage_.prepare(run.build, spec);
     spec.directory = fs::absolute(options_.store) / running_[run.number].folder;

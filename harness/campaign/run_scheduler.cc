@@ -187,8 +187,9 @@ bool RunScheduler::should_simulate(const ScheduledRun& next) {
          campaign_.plans[next.run.plan].fits.at(next.run.build).can_simulate;
 }
 
-RunSpec RunScheduler::start(std::chrono::nanoseconds left) {
-  const std::chrono::nanoseconds elapsed = std::exchange(left_, left).value_or(left) - left;
+RunSpec RunScheduler::start(std::chrono::nanoseconds left, std::chrono::nanoseconds reserved) {
+  const std::chrono::nanoseconds newly_reserved = reserved - std::exchange(reserved_, reserved);
+  const std::chrono::nanoseconds elapsed = std::exchange(left_, left).value_or(left) - left - newly_reserved;
   const int capacity = options_.jobs > 0 ? std::min(options_.jobs, options_.cpus) : options_.cpus;
   simulation_credit_ += elapsed * capacity / 2 - elapsed * simulations_;
   ScheduledRun& next = running_[queue_.front().run.number] = queue_.front();

@@ -62,8 +62,9 @@ class RunScheduler {
 
   // The run that start() would return; nullptr: there is none for now. A new run may use `spare_bytes` of the disk.
   const ScheduledRun* peek(std::uint64_t spare_bytes = std::numeric_limits<std::uint64_t>::max());
-  // Call it after peek() has returned a run. `left` is the rest of the budget. The id is the run's number.
-  RunSpec start(std::chrono::nanoseconds left);
+  // Call it after peek() has returned a run. `left` is the rest of the budget, without the part that is
+  // `reserved` for other work. The id is the run's number.
+  RunSpec start(std::chrono::nanoseconds left, std::chrono::nanoseconds reserved = {});
   const NumberedRun& running(std::uint64_t number) const { return running_.at(number).run; }
   bool chose_to_simulate(std::uint64_t number) const {
     return running_.at(number).is_simulated && !campaign_.deterministic;
@@ -111,6 +112,7 @@ class RunScheduler {
   CpuShares shares_{campaign_};
   std::map<std::size_t, std::uint64_t> next_seeds_;  // by plan, for those with a share
   std::optional<std::chrono::nanoseconds> left_;     // of the budget, at the last start
+  std::chrono::nanoseconds reserved_{0};             // likewise
   std::int64_t simulations_ = 0;                     // that were running then
   std::chrono::nanoseconds simulation_credit_{0};    // their share so far, less what they have used
   std::uint64_t round_ = 0;                          // the number of its first run

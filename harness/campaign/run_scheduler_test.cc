@@ -268,5 +268,28 @@ TEST_F(ModelCampaign, ReservesTimeToStudyAFailureUnlessItListsItsRuns) {
   EXPECT_EQ(study_reserve(campaign_), 0s);
 }
 
+TEST_F(ModelCampaign, EndsItsExperimentsWithTheBudgetUnlessTheirTimeIsSpecified) {
+  campaign_.budget = 10min;
+  for (const auto& [searched, expected] : {std::pair(300s, 60s), {570s, 30s}, {595s, 0s}, {610s, 0s}})
+    EXPECT_EQ(time_for_experiments(campaign_, searched), expected);
+  campaign_.explain = 1min;
+  EXPECT_EQ(time_for_experiments(campaign_, 595s), 1min);
+}
+
+TEST_F(ModelCampaign, DoesNotChargeTheReserveToEitherMode) {
+  use([](std::uint64_t) { return RunProfile{.suits_simulation = true}; });
+  campaign_.plans[0].fits[0].can_simulate = true;
+  options_.jobs = 1;
+  RunScheduler scheduler(campaign_, options_);
+  int simulated = 0;
+  for (auto left = 1000s; left > 900s && scheduler.peek() != nullptr; left -= 1s) {
+    const auto reserved = left < 990s ? 300s : 0s;
+    const RunSpec run = scheduler.start(left - reserved, reserved);
+    simulated += run.test.clock.is_simulated ? 1 : 0;
+    scheduler.finish(run.id, outcome_with(""));
+  }
+  EXPECT_EQ(simulated, 50);
+}
+
 }  // namespace
 }  // namespace ordeal::harness

@@ -118,7 +118,7 @@ void study_failures(const Campaign& campaign, const std::function<CampaignSummar
   const ProbeCache probe_cache;
   CampaignSummary night = read_summary();
   // An explanation often covers several groups, so the first gets most of the time, and the groups are formed again.
-  auto end = Clock::now() + explain_budget(campaign, std::chrono::duration<double>(night.campaign.spent_s));
+  auto end = Clock::now() + time_for_experiments(campaign, std::chrono::duration<double>(night.campaign.spent_s));
   for (; Clock::now() < end && !interrupted(); night = read_summary()) {
     const std::vector<RunRow> runs = runs_to_explain(night);
     if (runs.empty()) break;
