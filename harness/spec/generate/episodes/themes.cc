@@ -63,6 +63,7 @@ void Generator::delayed_votes() {
   // The leader's request for the transfer must not be delayed, so its vote is prevented instead.
   const Heal slow = delay(voters, {candidate}, lag), to_leader = drop({candidate}, {leader_});
   transfer(leader_, candidate, 20ms);
+  wait(timeouts(10), timeouts(10));  // some servers respond before the candidate has sent its requests
   const Heal to_followers = drop({candidate}, voters), from_leader = drop({leader_}, {candidate});
   send(candidate, Op::write);
   wait(lag, lag + timeouts(100));
