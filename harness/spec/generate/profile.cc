@@ -74,7 +74,7 @@ class ProfileChooser {
   Profile choose_for_storm() && {
     profile_.is_storm = true;
     choose_cluster();
-    scale_ = {.entries = log_uniform(random_, 4, 32), .episodes = 3};
+    scale_ = {.entries = log_uniform(random_, 8, 32), .episodes = focuses_on({snapshot_transfer}) ? 2U : 3U};
     if (focuses_on({snapshot_transfer})) choose_state_of_several_messages();
     choose_faults();
     choose_knobs();
@@ -174,7 +174,7 @@ class ProfileChooser {
     if (restarts && one_in(4)) include(failures, Failure::stop, 1, {StopSpec{}});
     if (profile_.has_disk_faults) include(failures, Failure::power_failure, 7, {PowerFailureSpec{}});
     if (profile_.has_disk_faults && one_in(3)) include(failures, Failure::disk_error, 3, {IoErrorSpec{}});
-    if (!one_in(3)) include(failures, Failure::pause, 2, {PauseSpec{}});
+    if (profile_.has_clock_faults || one_in(2)) include(failures, Failure::pause, 2, {PauseSpec{}});
     if (one_in(2)) include(failures, Failure::one_way_partition, 2, {PartitionSpec{}});
 
     std::vector<Degradation>& degradations = profile_.degradations = {Degradation::broken_link};

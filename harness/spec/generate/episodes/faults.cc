@@ -92,11 +92,12 @@ script::Links Generator::links_around(const std::string& subject) {
 // Most jumps go backwards, which extends a lease that is measured by the wall clock.
 // Only wall clocks, because a correct lease may rely on the rate of the monotonic clock.
 void Generator::maybe_change_clocks(const Names& nodes) {
-  if (!profile_.has_clock_faults || one_in(3)) return;
+  if (!profile_.has_clock_faults || one_in(6)) return;
   using enum nemesis::ClockKind;
-  nemesis::ClockChange change{.selector = {}, .kind = random_.one_of(std::array{jump, jump, drift, strobe, freeze})};
+  nemesis::ClockChange change{.selector = {},
+                              .kind = random_.one_of(std::array{jump, jump, jump, drift, strobe, freeze})};
   if (change.kind == jump || change.kind == strobe) change.by = milliseconds(log_uniform(random_, 128, 1 << 18));
-  if (change.kind == jump && !one_in(3)) change.by = -change.by;
+  if (change.kind == jump && !one_in(4)) change.by = -change.by;
   if (change.kind == strobe) change.period = milliseconds(log_uniform(random_, 4, 512));
   if (change.kind == drift) change.rate_ppm = static_cast<std::int64_t>(10'000 * log_uniform(random_, 10, 400));
   degradations_.push_back(inject(change, nodes));

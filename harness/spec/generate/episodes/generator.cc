@@ -39,7 +39,7 @@ std::vector<script::Step> Generator::generate() && {
   if (profile_.theme == nullptr || target_.transfer) require_every_voter_leads();
   for (const std::string& learner : Names(learners_))
     complete(Change::remove, learner);  // it may reject the final reads
-  corrupt_bare_majority();
+  if (!profile_.is_storm) corrupt_bare_majority();
   receive_oldest(in_flight_.size());
   return take_steps();
 }

@@ -110,6 +110,7 @@ class Generator : Builder {
   void wait_for_hops(const Storm& storm, int most);
   void start_writes(const Storm& storm);
   void depose_leader(const Storm& storm);
+  void rejoin(const Storm& storm, const std::string& deposed);
   void find_storm_leader(const Storm& storm, bool is_new);
   void make_move(const Storm& storm, Move move);
 

@@ -69,7 +69,6 @@ void Generator::diverge(Activity recovery) {
   const Names loyal = split(shuffled(followers()), one_in(3) ? 0 : largest_minority() - 1).first;
   absences_.push_back(fail(joined(joined({old}, loyal), learners_), Failure::partition));
   absences_.back().recovery = recovery;
-  maybe_change_clocks({old});
   if (profile_.changes_members && one_in(2)) attempt_removals(old, present());
   send(old, Op::write, fresh_key());
   script::Bulk doomed = doomed_batch();
@@ -123,6 +122,7 @@ void Generator::move_leadership(const std::string& successor) {
 // The leader is cut off, and the others elect a new one. A leader that sleeps meanwhile has no chance to step down.
 void Generator::replace_leader(std::optional<milliseconds> within) {
   const std::string old = leader_;
+  maybe_change_clocks({old});
   const Heal paused = profile_.has(Failure::pause) && !one_in(3) ? pause({old}) : Heal{};
   await_leader(within);
   if (one_in(2)) invoke(leader_, Op::read);  // a write would make the new leader catch up first

@@ -137,7 +137,7 @@ void Generator::start_writes(const Storm& storm) {
   }
   send(leader_, Op::write, fresh_key());
   invoke(leader_, Op::write);
-  if (one_in(2)) read_in_all_modes(voters_.back());
+  read_in_all_modes(voters_.back());
 }
 
 // The leader loses its majority, at once or link by link, and acts until another node is elected.
@@ -152,18 +152,32 @@ void Generator::depose_leader(const Storm& storm) {
   }
   absences_.push_back({loyal, one_in(3) ? drop(loyal, others) : cut(loyal, with_non_voters(others))});
   maybe_change_clocks({old});
-  make_move(storm, random_.one_of(std::array{Move::change_members, Move::change_members, Move::batch, Move::degrade}));
+  if (!one_in(3)) make_move(storm, Move::change_members);
+  if (!one_in(3)) make_move(storm, Move::batch);
   send(old, Op::write, fresh_key());
   if (one_in(2)) {
     wait_for_hops(storm, 1);
     restart({one_in(2) ? old : others.back()});
   }
-  // A leader that sleeps has no chance to step down.
-  const Heal paused = profile_.has(Failure::pause) && one_in(2) ? fail({old}, Failure::pause).fault : Heal{};
+  // A leader that sleeps has no chance to step down, so only its clock tells it that its lease has ended.
+  const bool sleeps = profile_.has(Failure::pause) && (profile_.has_clock_faults || one_in(2));
+  const Heal paused = sleeps ? fail({old}, Failure::pause).fault : Heal{};
   find_storm_leader(storm, /*is_new=*/true);
   send(leader_, Op::read);
   if (!paused.names.empty() || one_in(2)) provoke_stale_reads({old}, leader_);
   heal(paused);
+  if (one_in(2)) rejoin(storm, old);
+}
+
+// The deposed leader repairs its log, and must then rely on the result: it restarts, or leads again.
+void Generator::rejoin(const Storm& storm, const std::string& deposed) {
+  for (int left = random_.between(0, 2); left > 0; --left) invoke(leader_, Op::write, fresh_key());
+  heal_everything();
+  wait(timeouts(100) + 4 * storm.hop, timeouts(200) + 4 * storm.hop);
+  if (!target_.transfer || !one_in(3)) return restart({deposed});
+  transfer(leader_, deposed, timeouts(100));
+  find_storm_leader(storm, /*is_new=*/false);
+  start_writes(storm);
 }
 
 // Unlike await_leader(), it also considers the nodes that have failed or may have been removed.
@@ -203,6 +217,7 @@ void Generator::make_move(const Storm& storm, Move move) {
     case Move::batch: {
       script::Bulk bulk = batch(/*is_large=*/false);
       bulk.within = timeouts(100);
+      bulk.concurrency = bulk.count;
       bulk.waits = false;
       return add(bulk);
     }
