@@ -210,7 +210,9 @@ TEST(RandomScript, HealsEveryFaultAndRequiresALeaderOnlyAmongNodesThatNoFaultAff
 // A server that is configured not to check its quorum may remain the leader of one follower forever.
 TEST(RandomScript, RequiresProgressOverABridgeOnlyWithDefaultElections) {
   int bridges = 0;
-  for (const Script& script : scripts_for("raftd", 400)) {
+  std::vector<Script> scripts = scripts_for("raftd", 400);
+  for (const Script& storm : scripts_for("raftd", 400, generate::storm_script)) scripts.push_back(storm);
+  for (const Script& script : scripts) {
     walk(script, [&](const Step& step, const std::vector<Inject>& active) {
       const auto* leader = awaited<Leader>(step);
       if (leader == nullptr || std::get<Await>(step.action).may_not_happen) return;
