@@ -33,7 +33,9 @@ struct Generator::Storm {
 
 void Generator::storm_round() {
   restore_members();
+  const bool was_idle = !load_is_on_;
   switch_load(one_in(3));
+  if (was_idle && load_is_on_) wait(1s, 1s);  // the checks need acknowledged operations, which are rare in the waves
   Storm storm{.moves = {Move::fail}, .learners = learners_};
   for (const Move move : {Move::fail, Move::restart, Move::degrade, Move::transfer, Move::batch, Move::action})
     storm.moves.insert(storm.moves.end(), random_.one_of(std::array{0U, 0U, 1U, 3U}), move);
