@@ -15,7 +15,7 @@ def benchmark(*arguments):
 
 class Benchmark(unittest.TestCase):
     def test_storms_fail_a_mutant_but_not_the_correct_build(self):
-        result = benchmark("--generators=storm", "--events=350000", "transfer-drop")
+        result = benchmark("--generators=storm", "--events=1000000", "transfer-drop")
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
         self.assertRegex(result.stdout, r"\ntransfer-drop( +\d+){4}\n")
 
