@@ -26,7 +26,8 @@ Action declare_mutants(CLI::App& app) {
   app.add_option("--budget", flags->budget, "Maximum time under load per mutant and seed, summed over runs")
       ->capture_default_str()
       ->type_name("DURATION");
-  app.add_option("--seeds", flags->seeds, "Number of seeds per mutant, starting at seed 1")
+  app.add_option("--seed", flags->first_seed, "First seed")->check(CLI::Range(1, 1'000'000))->capture_default_str();
+  app.add_option("--seeds", flags->seeds, "Number of seeds per mutant")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
   add_jobs(app, flags->jobs);

@@ -109,7 +109,8 @@ ScoredExperiment experiment_of(const ScoreRequest& flags, Seconds budget, TestIm
     for (const std::string& plan : plans) trial.plans.push_back(scored_plan(plan, build, flags, binary, importer));
     // Together, the seeds of `clean` run every plan at least once.
     if (binary.empty()) trial.min_runs = (static_cast<int>(plans.size()) + flags.seeds - 1) / flags.seeds;
-    for (; std::cmp_less_equal(trial.seed, flags.seeds); ++trial.seed) {
+    trial.seed = static_cast<std::uint64_t>(flags.first_seed);
+    for (int done = 0; done < flags.seeds; ++done, ++trial.seed) {
       experiment.trials.push_back(trial);
       if (binary.empty()) std::rotate(trial.plans.begin(), trial.plans.begin() + trial.min_runs, trial.plans.end());
     }

@@ -11,7 +11,7 @@ struct ScoreRequest {
   std::vector<std::string> tiers, plans, only, binaries;
   std::string target;
   std::string budget = "120s";
-  int seeds = 3;
+  int first_seed = 1, seeds = 3;
   int jobs = 0;
   bool no_controls = false;
   bool json = false;
