@@ -88,7 +88,7 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, std::vector<Campai
       keys.add("scenario", a_string(),
                "Name or path of a [scenario](scenario.md); `all` for every shipped scenario; `random`, `theme` or "
                "`storm` for generated "
-               "scenarios; `varied` for random variations of shipped scenarios; `growth` for the search for [resource "
+               "scenarios; `growth` for the search for [resource "
                "leaks](shipped-scenarios.md#growth-scenarios); `sweep` for the next run of a "
                "[sweep](../guides/sweeps.md#campaigns)");
   if (scenario)

@@ -57,7 +57,6 @@ struct KeepRules {
 struct Campaign {
   std::string name{};
   std::vector<CampaignPlan> plans{};
-  std::vector<std::string> left_out{};  // scenarios that are not varied either
   std::vector<BuildRecipe> builds{};    // at least one
   std::vector<std::uint64_t> seeds{};   // empty: they are drawn until the budget is used up
   std::optional<std::uint64_t> seed{};  // determines all draws; nullopt: it is drawn itself

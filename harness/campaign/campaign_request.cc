@@ -25,12 +25,12 @@ void leave_out(const std::vector<std::string>& names, Campaign& campaign) {
       return current_name(AliasScope::scenario_name, "", one.name) == current_name(AliasScope::scenario_name, "", name);
     });
     if (plan == campaign.plans.end()) {
+      if (name == varied_scenario) continue;  // the shipped campaigns of released versions have it
       std::vector<std::string_view> known;
       for (const CampaignPlan& one : campaign.plans) known.emplace_back(one.name);
       throw ConfigError(fmt::format("--without {}: the campaign has no plan or scenario with this name; {}", name,
                                     suggestion(name, known)));
     }
-    if (plan->is_scenario && fs::is_regular_file(plan->file)) campaign.left_out.push_back(name);
     campaign.plans.erase(plan);
   }
   if (campaign.plans.empty())

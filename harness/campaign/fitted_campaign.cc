@@ -15,7 +15,6 @@
 #include "harness/run/process/program.h"
 #include "harness/spec/generate/best_addition.h"
 #include "harness/spec/generate/growth_script.h"
-#include "harness/spec/generate/mutate.h"
 #include "harness/spec/generate/random_script.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
@@ -60,11 +59,9 @@ std::set<std::filesystem::path> unsupported_scenarios(const Target& target,
       files.insert(config_directory() / "scenarios" / (scenario.script.settings.name + ".yaml"));
   }
   if (!script::compile({generate::random_script(0, target)}, target).unsupported.empty())
-    files.insert({random_scenario, theme_scenario, storm_scenario, sweep_scenario});
+    files.insert({random_scenario, varied_scenario, theme_scenario, storm_scenario, sweep_scenario});
   if (!script::compile({generate::growth_script(0, target)}, target).unsupported.empty())
     files.emplace(growth_scenario);
-  const auto can_vary = [&](const script::Scenario& one) { return generate::mutable_script(one, target).has_value(); };
-  if (std::ranges::none_of(shipped, can_vary)) files.emplace(varied_scenario);
   return files;
 }
 
@@ -114,7 +111,6 @@ TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const
           .target = build.target,
           .seed = 1,
           .overrides = plan.set,
-          .without = campaign.left_out,
           .deterministic = campaign.deterministic,
           .compact = true,
           .is_in_suite = true};

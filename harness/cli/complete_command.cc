@@ -57,7 +57,6 @@ Choices scenarios() {
   choices.push_back({std::string(theme_scenario), "Generate a short race from the seed"});
   choices.push_back({std::string(storm_scenario), "Generate dense, overlapping faults from the seed"});
   choices.push_back({std::string(growth_scenario), "Repeat random faults and look for resource leaks"});
-  choices.push_back({std::string(varied_scenario), "Run a random variation of a shipped scenario"});
   choices.push_back({"list", "List the shipped scenarios"});
   return choices;
 }

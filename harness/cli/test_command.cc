@@ -149,7 +149,7 @@ int run_scenarios(TestFlags flags, const std::vector<std::string>& names) {
   }
   const bool is_all = names == std::vector<std::string>{"all"};
   for (const std::string& name : flags.request.without) {
-    if (std::ranges::count(shipped, name) > 0 || (!is_all && std::ranges::count(names, varied_scenario) == 0)) continue;
+    if (std::ranges::count(shipped, name) > 0 || !is_all) continue;
     throw ConfigError(
         fmt::format("--without {}: no such scenario; {}", name, suggestion(name, {shipped.begin(), shipped.end()})));
   }
@@ -177,7 +177,7 @@ void add_test_request_flags(CLI::App& app, TestRequest& request) {
   app.add_option("--schedule", request.schedule,
                  "Inject the faults of this schedule.jsonl instead of those of the plan")
       ->type_name("FILE");
-  app.add_option("--without", request.without, "Exclude these shipped scenarios from `all` and `varied`")
+  app.add_option("--without", request.without, "Exclude these shipped scenarios from `all`")
       ->delimiter(',')
       ->type_name("NAME,...");
   app.add_flag("--keep-going", request.keep_going, "Continue the workload after the first violation");
@@ -250,7 +250,7 @@ Action declare_scenario(CLI::App& app) {
   auto names = std::make_shared<std::vector<std::string>>();
   app.add_option("NAME", *names,
                  "Shipped scenario names or file paths; or `all` (run every shipped scenario), `list` (list them), "
-                 "`random` (generate a scenario from the seed), `varied` (randomly modify a shipped scenario), "
+                 "`random` (generate a scenario from the seed), "
                  "`theme` (generate a short race), `storm` (generate dense, overlapping faults), "
                  "`growth` (repeat random faults and look for resource leaks)")
       ->required();

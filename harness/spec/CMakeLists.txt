@@ -1,7 +1,7 @@
 # What to test: YAML files become typed targets, plans and scripts, and seeds become scripts.
 harness_library(spec
   SOURCES
-    generate/best_addition.cc generate/builder.cc generate/from_plan.cc generate/growth_script.cc generate/mutate.cc
+    generate/best_addition.cc generate/builder.cc generate/from_plan.cc generate/growth_script.cc
     generate/profile.cc generate/random_script.cc
     generate/episodes/alternating_majorities.cc generate/episodes/faults.cc generate/episodes/generator.cc
     generate/episodes/grammar.cc generate/episodes/membership.cc generate/episodes/oracles.cc
@@ -26,7 +26,7 @@ harness_library(spec
 ordeal_test(harness_spec_test PART_OF harness_test
   SOURCES
     testdata_test.cc
-    generate/growth_script_test.cc generate/mutate_test.cc generate/random_script_test.cc
+    generate/growth_script_test.cc generate/random_script_test.cc
     plan/consistency_section_test.cc plan/hosts_test.cc plan/open_choices_test.cc plan/plan_test.cc
     plan/plan_yaml_test.cc plan/schedule_file_test.cc plan/timeouts_test.cc
     schema/units_test.cc

@@ -6,7 +6,6 @@
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/generate/growth_script.h"
-#include "harness/spec/generate/mutate.h"
 #include "harness/spec/generate/random_script.h"
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
@@ -68,13 +67,10 @@ script::Script TestImporter::preview(const TestRequest& request) {
   if (!names_generator(request)) return load(request).script;
   const Target& target = scenario_subject(request).target.target;
   const std::uint64_t seed = request.seed.value();
-  const auto shipped = [&](const std::string& name) { return scenario_file(name, target.name).parsed; };
-  script::Script script = request.name == varied_scenario
-                              ? generate::mutate_one_of(shipped_scenarios(request.without), shipped, seed, target)
-                          : request.name == growth_scenario ? generate::growth_script(seed, target)
-                          : request.name == theme_scenario  ? generate::theme_script(seed, target)
-                          : request.name == storm_scenario  ? generate::storm_script(seed, target)
-                                                            : generate::random_script(seed, target);
+  script::Script script = request.name == growth_scenario  ? generate::growth_script(seed, target)
+                          : request.name == theme_scenario ? generate::theme_script(seed, target)
+                          : request.name == storm_scenario ? generate::storm_script(seed, target)
+                                                           : generate::random_script(seed, target);
   script.settings.name = request.name;  // as typed, so that scripts with an old name find their runs
   return script;
 }

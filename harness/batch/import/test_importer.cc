@@ -53,7 +53,6 @@ std::string TestImporter::repeat_command(const TestRequest& request, const Subje
   add("--binary", request.binary);
   add("--schedule", request.schedule);
   add("--calibration", tested.calibration);
-  for (const std::string& name : request.without) add("--without", request.name == varied_scenario ? name : "");
   if (request.time_limit) add("--time-limit", plan_duration(*request.time_limit));
   if (request.store != TestRequest().store) add("--store", request.store);
   if (request.keep_going) command += " --keep-going";
