@@ -20,6 +20,7 @@ nav:
       - guides/roles-and-groups.md
       - guides/maelstrom.md
       - guides/write-an-adapter.md
+      - guides/own-tests.md
       - guides/write-a-scenario.md
       - guides/check-a-history.md
       - guides/find-the-cause.md

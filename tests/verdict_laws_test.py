@@ -37,6 +37,7 @@ DIMENSIONS = {
     "keys": [None, "sorts-keys"],
     "captures": [False, True],
     "alarm": ["store_1 lost an entry", {"matches": "store_1 .* entry"}],  # store_1 is also a password
+    "workload": ["built-in", "built-in", "verifier", "history"],
 }
 
 
@@ -149,17 +150,22 @@ class Property(Project):
             keys.update(client="adapter", adapter=["${here}/launch"], http=None)
         if case.captures:
             keys["setup"] = [{"at": "each", "http": URL + "id", "capture": {"server": {"matches": r"(\S+)"}}}]
+        if case.workload != "built-in":
+            check = {"verifier": ["${here}/launch", "verify"], "history": "history.jsonl"}[case.workload]
+            keys["test"] = {"driver": ["${here}/launch", "drive"], case.workload: check}
         self.target(**keys)
 
     def expose(self, case):
         """Writes a test that shows the defect. A wipe follows, unless it would rightly excuse the defect."""
-        wipes = case.later == "wipe" and case.defect != "read-only"
+        wipes = case.later == "wipe" and case.defect != "read-only" and case.workload == "built-in"
         is_outage = case.defect in ("hangs", "pauses-writes")
         if case.form == "plan":
             seconds = 19 if is_outage else 4
             faults = [] if is_outage else [fault("power-failure", ["n1"], 1.5)]
             faults += [fault("corrupt-file", ["n3"], seconds - 1, kinds=["wipe"])] * wipes
             return self.plan(seconds, *faults, rate=200 // seconds, workload={**LOAD["workload"], "keys": 20})
+        if case.workload != "built-in":
+            return self.scenario({"sleep": "1500ms"}, POWER_FAILURE, {"sleep": "1s"}, nodes=3)
         patient_read = {"invoke": {**READ["invoke"], "expect": ["ok", "fail", "info"]}}
         steps = [write(1), write(2), READ, POWER_FAILURE, {"sleep": "1s"}, patient_read]
         wipe = [{"corrupt-file": {"nodes": "n3", "kind": "wipe", "duration": "100ms"}}] * wipes
@@ -176,7 +182,7 @@ class Property(Project):
         if case.command == "single":
             return self.expect(code, "run" if case.form == "plan" else "scenario", test, f"--seed={case.seed}",
                                *["--deterministic"] * (case.clock != "real"))
-        filler = self.scenario(write(1), {"sleep": "500ms"}, name="filler", nodes=3)
+        filler = self.scenario(*[write(1)] * (case.workload == "built-in"), {"sleep": "500ms"}, name="filler", nodes=3)
         mode = {"simulated": True, "auto": "auto", "real": False}[case.clock]
         campaign = self.campaign(test, filler, seeds=[case.seed], deterministic=mode, replays=int(mode is not False))
         if case.command == "shards":
@@ -199,6 +205,8 @@ class Property(Project):
             choose = random.Random(seed).choice
             case = SimpleNamespace(seed=seed, defect=defects[seed % len(defects)], is_broken=seed % 3 > 0,
                                    **{name: choose(values) for name, values in DIMENSIONS.items()})
+            if case.defect in UNAVAILABLE:
+                case.workload = "built-in"  # beside test commands, availability is waived
             if not minutes and (case.defect in UNAVAILABLE or not case.is_broken):
                 case.clock = "simulated"  # an overloaded machine rightly makes these inconclusive
             with self.subTest(case), self.new_project():
@@ -396,9 +404,13 @@ for directory in None, here:
         self.assertEqual([point["name"] for point in points], expected)
 
 
-if __name__ == "__main__":
+def main():
     doctor = subprocess.run([ORDEAL, "doctor"], capture_output=True)
     if doctor.returncode and "ORDEAL_REQUIRE_SANDBOX" not in os.environ:
         print("skipped: `ordeal doctor` finds that this machine cannot run clusters")
         sys.exit(77)
     unittest.main()
+
+
+if __name__ == "__main__":
+    main()

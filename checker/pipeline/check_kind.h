@@ -33,13 +33,14 @@ enum class CheckKind : std::uint8_t {
   raft,
   final_write,
   sanitizers,
+  commands,
   operations
 };
 
 inline constexpr std::array<std::string_view, static_cast<std::size_t>(CheckKind::operations)> check_names = {
-    "setup",      "complete",    "steps",          "replies", "status",      "liveness",  "availability",
-    "log-alarms", "exits",       "steady-leader",  "growth",  "exercised",   "online",    "assertions",
-    "read-back",  "convergence", "data-directory", "raft",    "final-write", "sanitizers"};
+    "setup",      "complete",    "steps",          "replies", "status",      "liveness",   "availability",
+    "log-alarms", "exits",       "steady-leader",  "growth",  "exercised",   "online",     "assertions",
+    "read-back",  "convergence", "data-directory", "raft",    "final-write", "sanitizers", "commands"};
 
 inline std::string check_name(CheckKind kind) {
   return std::string(check_names.at(static_cast<std::size_t>(kind)));

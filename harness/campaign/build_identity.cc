@@ -9,7 +9,9 @@
 #include <set>
 
 #include "harness/cluster/builds/find_binary.h"
+#include "harness/cluster/builds/image.h"
 #include "harness/cluster/builds/version.h"
+#include "harness/cluster/commands/test_template.h"
 #include "harness/run/process/program.h"
 #include "harness/text/sha256.h"
 
@@ -76,6 +78,20 @@ std::set<std::pair<std::string, std::string>> read_identity(const fs::path& reco
   return hashes;
 }
 
+// A run opens only the commands that it chooses.
+std::string hash_of_commands(const TestSpec& test) {
+  std::string hashes;
+  for (const TestTemplate& commands : test_templates(test)) {
+    for (const TestCommand& command : commands) {
+      hashes += command.name;
+      for (const std::string& argument : command.arguments) {
+        if (argument.starts_with('/')) hashes += hash_if_present(argument);
+      }
+    }
+  }
+  return sha256_of_text(hashes);
+}
+
 }  // namespace
 
 BuildIdentity::BuildIdentity(const Test& test)
@@ -93,6 +109,10 @@ BuildIdentity::BuildIdentity(const Test& test)
     declared_[fmt::format("the variable {}", name)] = sha256_of_text(
         boost::replace_all_copy(std::string(value != nullptr ? value : ""), test.target.directory.native(), "${here}"));
   }
+  for (const OwnImage& image : own_images(test.target.target))
+    declared_["the image " + fs::path(image.path).filename().string()] += load_image(image.path, image.spec).sha256;
+  if (const auto& commands = test.target.target.test; commands && !commands->image)
+    declared_["a test command"] = hash_of_commands(*commands);
   if (!has_image_) return;
   for (const auto& [inside, outside] : test.target.target.image->mounts)
     declared_["the mount " + inside] = hash_if_present(outside);

@@ -33,7 +33,8 @@ std::chrono::nanoseconds generated_timeout(const CampaignPlan& plan, const Targe
   if (plan.file == growth_scenario)  // up to 72 cycles of several elections each
     return pace.stretch(std::chrono::minutes(30)) + 300 * pace.extra_outage + target.growth.released_within;
   // Any other generated script restarts nodes dozens of times.
-  return pace.stretch(RunLimits().timeout) + 100 * pace.extra_outage + 100 * pace.request_timeout({});
+  return pace.stretch(RunLimits().timeout) + 100 * pace.extra_outage + 100 * pace.request_timeout({}) +
+         (target.test ? 3 * target.test->within : std::chrono::seconds(0));
 }
 
 std::vector<script::Scenario> load_shipped_scenarios(const Target& target) {
@@ -62,13 +63,29 @@ std::set<std::filesystem::path> unsupported_scenarios(const Target& target,
     files.insert({random_scenario, varied_scenario, theme_scenario, storm_scenario, sweep_scenario});
   if (!script::compile({generate::growth_script(0, target)}, target).unsupported.empty())
     files.emplace(growth_scenario);
+  if (target.test) files.emplace(sweep_scenario);
   return files;
 }
 
 // The target never served, or it failed after a system call that the simulator lacks.
 bool may_be_due_to_simulator(const RunOutcome& failure) {
+  if (commands_finding(*failure.results) != nullptr) return failure.log.find(refusal_mark) != std::string::npos;
   return anomaly_of_symptom(symptom_of(*failure.results)) != inconsistency_anomaly &&
          (all_operations(*failure.results).ok == 0 || failure.log.find(refusal_mark) != std::string::npos);
+}
+
+// A short simulated test, and its counterpart in real time.
+std::pair<Test, Test> trial_tests(const Test& sample) {
+  const Target& target = sample.target.target;
+  if (!target.test) {
+    const SweepSubject subject{sample, generate::short_scripts(0, target)};
+    return {subject.test_of({0, {generate::survey_of(nemesis::EventKind::thread)}}),
+            with_script(sample, subject.scripts.front().script)};
+  }
+  const Test real = with_script(sample, generate::random_script(0, target));
+  Test simulated = real;
+  simulated.clock.is_simulated = true;
+  return {simulated, real};
 }
 
 // It elects, replicates and restarts. A target that needs longer for that would get too few simulated runs.
@@ -77,9 +94,8 @@ SimulationTrial simulate_briefly(const TestSource& source, const std::filesystem
   std::filesystem::remove_all(directory);
   const RunSpec sample = source.run(0);
   if (!sample.rejection.empty()) return {false, sample.rejection};
-  const SweepSubject subject{sample.test, generate::short_scripts(0, sample.test.target.target)};
-  const RunSpec run{.test = subject.test_of({0, {generate::survey_of(nemesis::EventKind::thread)}}),
-                    .directory = directory};
+  const std::pair<Test, Test> tests = trial_tests(sample.test);
+  const RunSpec run{.test = tests.first, .directory = directory};
   SimulationTrial trial{false, "it took more than " + duration_text(max_time)};
   const auto finished = [&](const RunSpec& ended, const RunOutcome& reported) {
     const RunOutcome outcome = with_proven_violation(ended, reported);
@@ -88,8 +104,7 @@ SimulationTrial simulate_briefly(const TestSource& source, const std::filesystem
   run_in_order({run}, finished, BatchOptions().within(max_time));
   if (trial.outcome.status == RunStatus::failed && may_be_due_to_simulator(trial.outcome)) {
     trial = {false, trial.problem};
-    RunSpec real{.test = with_script(sample.test, subject.scripts.front().script),
-                 .directory = directory.native() + "-real-time"};
+    RunSpec real{.test = tests.second, .directory = directory.native() + "-real-time"};
     const auto confirm = [&](const RunSpec&, const RunOutcome& outcome) {
       if (outcome.status != RunStatus::failed) return;
       trial.outcome = outcome;
@@ -170,6 +185,7 @@ void leave_out_unsupported(Campaign& campaign, const std::function<void(const st
     ask_adapter(target);
     const std::vector<script::Scenario> shipped = load_shipped_scenarios(target);
     for (const std::filesystem::path& file : unsupported_scenarios(target, shipped)) ++refusals[file];
+    if (target.test) continue;  // no key would let the shipped scenarios run
     if (const std::string hint = generate::best_addition(target, shipped); !hint.empty()) print("hint: " + hint);
   }
   std::erase_if(campaign.plans, [&](const CampaignPlan& entry) {

@@ -229,7 +229,7 @@ void leave_results_of(const RunDirectory& folder) {
   if (!fs::exists(folder.history())) return;  // only the results and reports are left already
   const Results results = results_in(folder);
   HistoryDigest digest;
-  for_each_event(folder.history(), [&](const checker::Event& event) { digest.observe(event); });
+  for_each_event(folder, [&](const checker::Event& event) { digest.observe(event); });
   leave_results(folder);
   write_reports(results, digest, folder);
 }

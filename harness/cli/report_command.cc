@@ -53,7 +53,7 @@ int report_run(const std::string& path, bool json, const std::string& at) {
   const Results results = results_from_json(text, folder.results().string());
   HistoryDigest history;
   if (std::filesystem::exists(folder.history())) {
-    for_each_event(folder.history(), [&](const checker::Event& event) { history.observe(event); });
+    for_each_event(folder, [&](const checker::Event& event) { history.observe(event); });
     write_reports(results, history, folder, moment);
   }
   if (json) {

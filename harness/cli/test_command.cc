@@ -76,6 +76,9 @@ int sweep_scenarios(const TestFlags& flags, const std::vector<std::string>& name
     request.name = name;
     if (is_generated_scenario(name)) request.seed = request.seed.value_or(0);  // so that --resume finds the sweep
     const Test& test = sweep.test = importer.load(request);
+    if (test.target.target.test)
+      throw ConfigError(
+          "--sweep needs ordeal's own requests, but the target file defines `test`; use `ordeal campaign general`");
     if (name == random_scenario) {
       if (!request.overrides.empty()) throw ConfigError("--set: a sweep of `random` chooses its own settings");
       std::ranges::move(generate::short_scripts(test.seed(), test.target.target), std::back_inserter(sweep.scripts));

@@ -2,6 +2,7 @@
 harness_library(cluster
   SOURCES
     builds/build_files.cc builds/container.cc builds/find_binary.cc builds/image.cc builds/version.cc
+    commands/command_process.cc commands/command_schedule.cc commands/command_site.cc commands/test_template.cc
     hosts/agent_script.cc hosts/evidence_text.cc hosts/frames.cc hosts/host_address.cc hosts/host_connection.cc
     hosts/host_injector.cc hosts/host_packet_watch.cc hosts/host_traffic.cc hosts/hosted_nodes.cc hosts/hosts.cc
     hosts/node_setup.cc
@@ -12,7 +13,7 @@ harness_library(cluster
     nodes/node_starts.cc nodes/opened_files.cc nodes/output_pipes.cc nodes/process_table.cc nodes/setup_steps.cc nodes/start_log.cc
     probes/cluster_observer.cc probes/node_probe.cc probes/packet_recorder.cc probes/probe_cache.cc
     probes/probe_result.cc probes/reported_status.cc probes/resource_usage.cc probes/run_sampler.cc
-    probes/target_control.cc probes/traffic_capture.cc
+    probes/target_actions.cc probes/target_control.cc probes/traffic_capture.cc
     protocols/command_connection.cc protocols/grpc_connection.cc protocols/resp.cc protocols/stream_connection.cc
     sandbox/init.cc sandbox/network.cc sandbox/private_home.cc sandbox/probe.cc sandbox/refusal.cc
     sandbox/root_filesystem.cc sandbox/sandbox.cc sandbox/shared_loopback.cc

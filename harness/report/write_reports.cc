@@ -51,8 +51,7 @@ void write_reports(const Results& results, const HistoryDigest& history, const R
   if (!at && failure.witness != nullptr) at = failure.witness->completion.time;
   if (!at && !failure.moments.empty()) at = failure.moments.front().time;
   const auto operations_in = [&](OperationWindow window) {
-    if (!links.history.empty())
-      for_each_event(folder.history(), [&](const checker::Event& event) { window.observe(event); });
+    if (!links.history.empty()) for_each_event(folder, [&](const checker::Event& event) { window.observe(event); });
     return window.events();
   };
   if (at) links.operations = operations_in(OperationWindow(*at));
@@ -65,7 +64,7 @@ void refresh_suspects(const RunDirectory& folder) {
   if (!exists(folder.history())) return;
   Results results = results_in(folder);
   HistoryDigest digest;
-  for_each_event(folder.history(), [&](const checker::Event& event) { digest.observe(event); });
+  for_each_event(folder, [&](const checker::Event& event) { digest.observe(event); });
   results.suspects = find_suspects(results, digest, folder, load_plan(folder.plan(), {}).nodes);
   write_reports(results, digest, folder);
 }

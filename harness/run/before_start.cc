@@ -53,16 +53,22 @@ std::set<std::string> nodes_named_by(const nemesis::ScheduledFault& fault) {
   return nodes;
 }
 
+std::string_view key_that_needs_sandbox(const Target& target) {
+  if (target.image) return "image";
+  if (!target.roles.empty()) return "roles";
+  if (!target.loopback.ports.empty()) return "loopback";
+  if (target.test) return "test";
+  return std::ranges::all_of(target.actions, [](const auto& action) { return action.second.exits.empty(); }) ? ""
+                                                                                                             : "exits";
+}
+
 }  // namespace
 
 NodeSetup setup_for(const script::Script& script, const Target& target, const std::filesystem::path& binary) {
-  if (!script.settings.hosts.empty() && (target.image || !target.roles.empty() || !target.loopback.ports.empty())) {
-    throw ConfigError(fmt::format("target {}: `{}` works only in the sandbox on this machine; remove `hosts`",
-                                  target.name,
-                                  target.image           ? "image"
-                                  : target.roles.empty() ? "loopback"
-                                                         : "roles"));
-  }
+  if (const std::string_view key = key_that_needs_sandbox(target); !script.settings.hosts.empty() && !key.empty())
+    throw ConfigError(
+        fmt::format("target {}: `{}` works only in the sandbox on this machine; remove `hosts`", target.name, key));
+  for (const OwnImage& image : own_images(target)) load_image(image.path, image.spec);  // unpacks it before the run
   const nemesis::NemesisSpec faults = possible_faults(script);
   NodeSetup setup{.binaries = {binary}, .arguments = script.arguments, .join_arguments = script.join_arguments};
   if (tests_listed_group(target) && !script::addresses_all_nodes(script, target))

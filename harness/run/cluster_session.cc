@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 #include "harness/cluster/adapter/adapter.h"
@@ -31,6 +32,7 @@
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/interruption.h"
 #include "harness/spec/target/loopback_section.h"
+#include "harness/spec/target/pace.h"
 #include "harness/verdict/failure_evidence.h"
 #include "nemesis/inject/network/firewall.h"
 #include "nemesis/plan/schedule.h"
@@ -191,8 +193,27 @@ bool ClusterSession::start_nodes() {
   }
 }
 
+void ClusterSession::await_readiness() {
+  using std::chrono::steady_clock;
+  const auto within = std::chrono::ceil<std::chrono::milliseconds>(options_.plan.recovery_within);
+  for (const nemesis::Node& node : cluster_.nodes()) cluster_.why_not_ready(node, within);
+  // A new leader may still be deposed by a node that returns, and the other nodes need time to learn of it.
+  const auto settling = 2 * election_timeout(target_, options_.plan.knobs);
+  const auto deadline =
+      steady_clock::now() + (target_.leader ? within : 2 * settling);  // an inference may never succeed
+  std::optional<nemesis::Node> leader;
+  for (auto since = steady_clock::now(); steady_clock::now() < deadline && !interrupted();) {
+    const std::optional<nemesis::Node> previous =
+        std::exchange(leader, observer().find_leader({}, /*newly_elected=*/false));
+    if (!leader || leader != previous) since = steady_clock::now();
+    if (steady_clock::now() - since > settling) return;
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+}
+
 void ClusterSession::restart_ended_nodes() {
   rethrow_failures();
+  control_.restart_crashed();
   for (const nemesis::Node& node : cluster_.nodes()) {
     // A node that has forgotten its vote and its log could break safety, and the run has recorded its exit anyway.
     if (!cluster_.processes(node).empty() || target_.is_volatile) continue;
@@ -226,7 +247,7 @@ void ClusterSession::await_majority(const workloads::Operation& probe, checker::
 
 void ClusterSession::tell(const NodeRecovery& node) {
   recorder_.record(recovery_event(node));
-  say(recovery_text(node));
+  if (!target_.test || node.excused.empty()) say(recovery_text(node));
   if (!has_duty(target_, node.node, &Role::serves)) return;
   if (node.after || (!node.excused.empty() && !cluster_.processes(node.node).empty()))
     recovered_.push_back({.node = node.node, .address = cluster_.endpoint(node.node)});
@@ -236,6 +257,9 @@ void ClusterSession::read_at_the_end(const std::vector<workloads::Operation>& re
   AskOptions ask = ask_options();
   ask.endpoints = recovered_;
   recorder_.record(to_event(read_back(ask, reads, options, recorder_)));
+}
+
+void ClusterSession::end_history() {
   observer().stop_recording();
   cluster_.group_watch().stop();
   machine_.stop();

@@ -3,7 +3,7 @@
 // is recorded, so that the run can be judged by its folder alone.
 //
 //   start()  ->  whatever the owner does to the nodes  ->  restart_ended_nodes()  ->  await_recovery()
-//            ->  read_at_the_end()  ->  stop()
+//            ->  read_at_the_end()  ->  end_history()  ->  stop()
 //
 // Must be made in the sandbox (run_in_sandbox_with_log() in run_life.h). Only one thread may call it, except for say(),
 // which any thread may call. If a thread that the session owns fails, for example because the disk is full, the next of
@@ -71,6 +71,8 @@ class ClusterSession {
   // True: all nodes are ready. False: a node crashed during setup; the cluster is stopped, and only the verdict
   // remains. Throws ClusterError if the cluster does not come up for another reason, unless the disk is to blame.
   [[nodiscard]] bool start();
+  // Without sending an operation, waits until the nodes are ready and have a leader, or until the recovery bound.
+  void await_readiness();
   // Call it when all faults are healed. Also starts nodes again that ended by themselves.
   void restart_ended_nodes();
   // Reads `probe` at every node until it answers. Process numbers from `first_process` on must be unused.
@@ -80,6 +82,7 @@ class ClusterSession {
   void await_majority(const workloads::Operation& probe, checker::Process first_process);
   // Asks the nodes that serve again.
   void read_at_the_end(const std::vector<workloads::Operation>& reads, const ReadBackOptions& options);
+  void end_history();
   void stop(bool saves_samples = false);  // with them, the checks can tell which log lines precede a fault
   // After stop(), if the run failed: writes samples.csv, and failure.pcap if it was requested.
   void save_observations(const RunDirectory& folder, const Results& results, const HistoryDigest& history);

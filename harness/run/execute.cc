@@ -22,6 +22,7 @@
 #include "harness/run/executor/executor.h"
 #include "harness/run/executor/fault_cutoff.h"
 #include "harness/run/freeze_cluster.h"
+#include "harness/run/load/command_load.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/process/program.h"
@@ -61,8 +62,12 @@ RunIntent intent_of_test(const Test& test) {
     if (change != nullptr && change->expect != script::Expect::failed && script.is_search())
       kinds.insert(nemesis::kind_of(nemesis::Membership{}));
   }
-  return {{kinds.begin(), kinds.end()}, script.has_load, !script.is_search(), test.policy.checks_steps,
-          test.policy.min_operations,
+  const bool has_clients = !test.target.target.test;
+  return {{kinds.begin(), kinds.end()},
+          script.has_load && has_clients,
+          !script.is_search(),
+          test.policy.checks_steps,
+          has_clients ? test.policy.min_operations : 0,
           /*has_final_write=*/true};
 }
 
@@ -98,6 +103,50 @@ class SandboxedRun {
   void test_cluster() {
     enter("starting");
     if (!session_.start()) return;
+    target_.test ? test_with_commands() : test_with_clients();
+    session_.end_history();
+    enter("stopping");
+    session_.stop(/*saves_samples=*/std::ranges::count(intent_of_test(test_).fault_kinds, nemesis::CorruptFile::name) >
+                  0);
+  }
+
+  void test_with_commands() {
+    const auto continues = [this] { return supervise() == RunState::running; };
+    session_.await_readiness();
+    CommandLoad& commands = commands_.emplace(session_, *plan_.seed);
+    enter("setup command");
+    commands.set_up(continues);
+    const bool steps_hold = execute();
+    enter("recovery");
+    const bool has_recovered = session_.await_recovery({}, 0);
+    const auto can_finish = [&] { return continues() && has_recovered; };
+    enter("waiting for drivers");
+    commands.await_drivers(can_finish);
+    session_.recorder().record(stage_event(stage::load_ended));
+    if (!commands.has_failed() && can_finish()) await_calm();
+    enter("verifier");
+    commands.verify(can_finish);
+    if (!steps_hold || commands.has_failed() || !can_finish()) session_.recorder().record(stage_event(stage::failed));
+  }
+
+  // A test command may assume that the cluster serves when there are no faults.
+  void await_calm() {
+    while (faults_->remaining_tcp_backoff() > 0s && !interrupted()) scheduler_.sleep(50ms);
+    session_.await_readiness();
+  }
+
+  // False: the commands have made the remaining steps pointless.
+  bool supervise_commands() {
+    commands_->grant_quiet_time([this] {
+      if (!faults_) return;
+      session_.say(faults_suspended_note);
+      faults_->heal_active();
+      await_calm();
+    });
+    return !runs_steps_ || !(commands_->has_failed() || (commands_->has_finished_driving() && script_.is_search()));
+  }
+
+  void test_with_clients() {
     await_first_election();
     const bool steps_hold = execute();
     enter("recovery");
@@ -115,9 +164,6 @@ class SandboxedRun {
       write_to_each_group();
     }
     read_keys_back(has_failed);
-    enter("stopping");
-    session_.stop(/*saves_samples=*/std::ranges::count(intent_of_test(test_).fault_kinds, nemesis::CorruptFile::name) >
-                  0);
   }
 
   void compare_members() {
@@ -183,6 +229,7 @@ class SandboxedRun {
     recorder.record(to_event(intent_of_test(test_)));
     recorder.record(stage_event(stage::load_began));
     if (load_ != nullptr) load_->start();
+    if (commands_) commands_->start_drivers();
     Executor& executor = executor_.emplace(script_, session_.target(),
                                            Executor::Context{.environment = environment_,
                                                              .faults = faults_.emplace(environment_),
@@ -190,8 +237,11 @@ class SandboxedRun {
                                                              .traffic = [this] { return capture_->traffic(); },
                                                              .supervise = [this] { return supervise(); }});
     enter("load");
+    runs_steps_ = true;
     const bool steps_hold = executor.run(script::Duration(test_.policy.time_limit_ns));
-    if (load_ == nullptr) recorder.record(stage_event(stage::load_ended));
+    runs_steps_ = false;
+    if (commands_) commands_->stop_starting();
+    if (load_ == nullptr && !commands_) recorder.record(stage_event(stage::load_ended));
     enter("healing");
     executor.finish();
     session_.restart_ended_nodes();
@@ -234,6 +284,7 @@ class SandboxedRun {
       show(online_->checked(), online_->judges_operations() ? counts.ok + counts.fail + counts.info : 0);
     }
     if (violated_ || (test_.policy.stops_at_crash && session_.lost_a_node())) return RunState::decided;
+    if (commands_ && !supervise_commands()) return RunState::decided;
     if (branch_ && !load_has_ended_ && session_.recorder().now().count() > branch_->load_until_ns)
       return RunState::decided;
     if (!session_.interrupted()) return RunState::running;
@@ -281,7 +332,8 @@ class SandboxedRun {
   void rethrow_failures() const {
     session_.rethrow_failures();
     for (const std::exception_ptr& failure :
-         {faults_->failure(), load_ != nullptr ? load_->failure() : nullptr, online_ ? online_->failure() : nullptr}) {
+         {faults_ ? faults_->failure() : nullptr, commands_ ? commands_->failure() : nullptr,
+          load_ != nullptr ? load_->failure() : nullptr, online_ ? online_->failure() : nullptr}) {
       if (failure) std::rethrow_exception(failure);
     }
   }
@@ -311,6 +363,7 @@ class SandboxedRun {
     status.checked = checked;
     status.total = total;
     status.live = online_.has_value();
+    status.has_clients = !target_.test;
     display_.show(std::move(status));
   }
 
@@ -328,6 +381,7 @@ class SandboxedRun {
   ClusterSession session_;
   ClusterClients clients_{script_, session_};
   Load* const load_ = clients_.load();
+  std::optional<CommandLoad> commands_;
   FaultCutoff injector_{session_.make_injector(),
                         [this] { return branch_ && session_.recorder().now().count() > branch_->at_ns; }};
   const Environment environment_{
@@ -340,7 +394,8 @@ class SandboxedRun {
       .log = [this](const std::string& line) { session_.say(line); },
       .resources = [this](const nemesis::Node& node) { return session_.cluster().resources(node); },
       .save_points = [this](const std::vector<nemesis::Point>& points) { write_points(working_, points); },
-      .before_corruption = [this] { record_failed_assertions(); }};
+      .before_corruption = [this] { record_failed_assertions(); },
+      .faults_are_suspended = [this] { return commands_ && commands_->suspends_faults(); }};
   std::optional<FaultDriver> faults_;
   std::optional<OnlineCheck> online_;
   std::unique_ptr<TrafficCapture> capture_;
@@ -350,7 +405,7 @@ class SandboxedRun {
   Scheduler::Time next_refresh_, next_silence_check_;
   std::optional<std::uint64_t> completed_;        // operations of the load, at the last such check
   std::optional<bool> load_wrote_after_healing_;  // nullopt: there is no load that writes
-  bool load_has_ended_ = false;
+  bool runs_steps_ = false, load_has_ended_ = false;
   bool violation_reported_ = false;
   bool violated_ = false;  // so the run ends early
 };
@@ -407,7 +462,7 @@ EndedRun attempt_test(const Test& test, const RunOptions& options) {
     const SimulatedCluster cluster = [&](const RunDirectory& working, const std::function<void()>& finish) {
       return SandboxedRun(prepared, working).run(finish);
     };
-    return simulates ? run_simulated(folder, test.seed(), {input, std::string(options.ordeal_version)}, cluster)
+    return simulates ? run_simulated(folder, test, {input, std::string(options.ordeal_version)}, cluster)
                      : cluster(folder, [] {});
   };
   return {folder.path(),
@@ -431,7 +486,8 @@ RunOutcome EndedRun::outcome() const {
 
 EndedRun run_test(const Test& test, const RunOptions& options) {
   if (!test.unsupported.empty()) return {.exit_code = static_cast<int>(ExitCode::inconclusive)};
-  if (const Target& target = test.target.target; test.script.has_load || target.client.operations.empty()) {
+  if (const Target& target = test.target.target;
+      !target.test && (test.script.has_load || target.client.operations.empty())) {
     if (const int code = try_adapter(target, test.settings().workload); code != 0) return {.exit_code = code};
   }
   EndedRun first = attempt_test(test, options);

@@ -158,20 +158,22 @@ void require_simulation_of(const script::Script& script) {
     throw std::runtime_error("deterministic mode is unavailable: " + why);
 }
 
-int run_simulated(const RunDirectory& folder, std::uint64_t seed, const SimulationRecord& start,
+int run_simulated(const RunDirectory& folder, const Test& test, const SimulationRecord& start,
                   const SimulatedCluster& cluster) {
   using std::chrono::nanoseconds;
   mount_fixed_directories(folder);
   const SimulationInput& input = start.input;
   SimulationRecorder recorder(folder, start);
-  simulator::Options options{.seed = seed,
+  simulator::Options options{.seed = test.seed(),
                              .data_directory = fixed_nodes_directory,
                              .trace = [&](const simulator::TraceEvent& event) { recorder.add(event); },
                              .finish = [&](bool was_disturbed) { recorder.finish(!was_disturbed); }};
   options.before_open = std::bind_front(&OpenedFiles::before_open, OpenedFiles(fixed_run_directory));
+  const std::optional<TestSpec>& commands = test.target.target.test;
+  if (commands) options.client_cpu_limit = commands->within;
   std::string refusal;
   options.refused = [&](std::uint16_t host, const std::string& what) {
-    const std::string node = host == 0 ? "the adapter" : fmt::format("n{}", host);
+    const std::string node = host > 0 ? fmt::format("n{}", host) : commands ? "a test command" : "the adapter";
     refusal = fmt::format("a process of {} {} {}", node, refusal_mark, printable(what));
     if (host > 0) NodeLog(fs::path(fixed_nodes_directory) / node).mark(refusal);
   };

@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "harness/record/directory/simulation_file.h"
+#include "harness/record/directory/test.h"
 #include "harness/spec/script/script.h"
 
 namespace ordeal::harness {
@@ -18,7 +19,7 @@ std::map<std::string, std::string> simulated_environment();  // for the input of
 // `cluster` gets the run directory under a path that is the same for every run, and a fixed environment. It must call
 // `finish` when the nodes have stopped. Their files and the digest are then in `folder`. Returns the exit code.
 using SimulatedCluster = std::function<int(const RunDirectory& inside, const std::function<void()>& finish)>;
-int run_simulated(const RunDirectory& folder, std::uint64_t seed, const SimulationRecord& start,
+int run_simulated(const RunDirectory& folder, const Test& test, const SimulationRecord& start,
                   const SimulatedCluster& cluster);
 
 }  // namespace ordeal::harness

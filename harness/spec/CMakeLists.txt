@@ -19,7 +19,7 @@ harness_library(spec
     target/image_section.cc target/limits_section.cc target/loopback_section.cc target/members_section.cc
     target/pace.cc target/probe_section.cc target/protocol.cc target/raft_events_section.cc
     target/actions_section.cc target/roles.cc target/roles_section.cc
-    target/responses_section.cc target/status_section.cc
+    target/responses_section.cc target/status_section.cc target/test_section.cc
     target/target.cc target/target_file.cc target/target_variables.cc target/templates_section.cc
   LINK harness_transport checker_formats nemesis_plan workloads yaml-cpp)
 

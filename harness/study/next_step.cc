@@ -18,7 +18,8 @@ CommandArguments step_after(const RunDirectory& run) try {
   const Results results = results_in(run);
   if (results.verdict == checker::Verdict::valid) return search_command(as_typed(run.target()), results.build.program);
   if (results.fingerprint.empty()) {
-    if (all_operations(results).ok == 0) return {"targets", "check", as_typed(run.target())};
+    if (all_operations(results).ok == 0 && commands_finding(results) == nullptr)
+      return {"targets", "check", as_typed(run.target())};
     return {"replay", path, "--real-time", "--times", "3", "--jobs", "1"};
   }
   const bool is_shrunk = exists(run.regression()) || exists(run.shrunk_scenario()) || exists(run.shrunk_plan());

@@ -3,6 +3,7 @@ harness_library(verdict
   SOURCES
     check_run.cc exercise_check.cc failure_evidence.cc growth_check.cc log_finding.cc obligations.cc online_check.cc
     outside_files.cc run_checks.cc run_coverage.cc sanitizer_finding.cc sdk_finding.cc stage_findings.cc
+    command_check.cc driver_history.cc
     diagnosis/causality.cc diagnosis/cause.cc diagnosis/clues.cc diagnosis/crash_signature.cc diagnosis/experiments.cc
     diagnosis/failing_group.cc
     diagnosis/find_suspects.cc diagnosis/fingerprint.cc diagnosis/guesses.cc diagnosis/isolations.cc

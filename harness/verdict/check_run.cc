@@ -22,6 +22,7 @@
 #include "harness/verdict/diagnosis/failing_group.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
 #include "harness/verdict/diagnosis/fingerprint.h"
+#include "harness/verdict/driver_history.h"
 #include "harness/verdict/exercise_check.h"
 #include "harness/verdict/failure_evidence.h"
 #include "harness/verdict/growth_check.h"
@@ -134,10 +135,14 @@ class FinalCheck {
     results.exits = with_crash_lines(stages_.exits, input_.folder.path());
     add_crashes_of_roles();
     if (plan_.seed) results.seed = *plan_.seed;
+    if (const auto& test = input_.target.test; test && test->history && !cutoff_ && !stages_.setup_crashed)
+      add_result(check_driver_history(*test->history, input_.folder, commands_, results,
+                                      options_from_now(plan_.check_time_limit), out_.history));
     out_.history.count_into(results);
     for (const Obligation& obligation : obligations_of(plan_, input_.target, stages_)) evaluate(obligation);
     results.coverage = coverage_of_run(coverage_.judged(), stages_.intent_or_default().checks_steps ? nullptr : &plan_,
                                        input_.target, results.load_ended - results.load_began);
+    add_failpoint_coverage(failpoint_hits_, results.coverage);
     check_assertions();
     check_raft();
   }
@@ -193,6 +198,8 @@ class FinalCheck {
     if (event.process != checker::nemesis_process) return;
     has_group_status_ |= event.f == checker::group_status_observation;
     growth_.observe(event);
+    commands_.observe(event);
+    count_failpoint_hits(event, failpoint_hits_);
     outside_files_.observe(event);
     stages_.observe(event);
     const auto name = stage_of(event);
@@ -248,6 +255,21 @@ class FinalCheck {
       });
     if (const auto result = check_sdk_assertions(assertions, stages_.damaged)) add_result(*result);
     add_sdk_coverage(assertions, out_.results.coverage);
+    if (input_.target.test && !stages_.setup_crashed) check_commands(assertions.has_checked);
+  }
+
+  // It follows the assertions, which make the better fingerprint if both fail.
+  void check_commands(bool has_assertions) {
+    const TestSpec& test = *input_.target.test;
+    const RunIntent intent = stages_.intent_or_default();
+    add_result(commands_.result(
+        {.test = test,
+         .faults = out_.history.faults(),
+         // A failure that needs no fault shrinks to a scenario without any, which must pass after the fix.
+         .needs_fault = !intent.checks_steps || !intent.fault_kinds.empty(),
+         .has_other_verification = has_assertions || test.history,
+         .was_cut_short = stages_.failed_early || !stages_.ended}));
+    commands_.add_coverage(out_.results.coverage);
   }
 
   void check_raft() {
@@ -285,7 +307,7 @@ class FinalCheck {
         }
         return;
       case CheckKind::liveness:
-        return add(check_liveness(plan_, stages_));
+        return add(input_.target.test ? check_readiness(plan_, stages_) : check_liveness(plan_, stages_));
       case CheckKind::availability:
         return conclude(availability_);
       case CheckKind::log_alarms:
@@ -313,6 +335,7 @@ class FinalCheck {
       case CheckKind::replies:
       case CheckKind::assertions:
       case CheckKind::sanitizers:
+      case CheckKind::commands:
       case CheckKind::online:
       case CheckKind::raft:
         assert(false);  // these do not depend on the plan, and are checked separately
@@ -345,6 +368,8 @@ class FinalCheck {
   OfLoad<checker::Coverage> coverage_;
   GrowthCheck growth_{input_.target.growth};
   OutsideFiles outside_files_;
+  CommandCheck commands_;
+  FailpointHits failpoint_hits_;
   Anomalies anomalies_;
   bool has_group_status_ = false;
   bool has_other_keys_ = false;  // they are reported for the first failing check only

@@ -8,6 +8,7 @@
 
 #include "checker/availability/served.h"
 #include "checker/pipeline/check_kind.h"
+#include "harness/record/events/command_event.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "harness/text/quantities.h"
 
@@ -25,6 +26,7 @@ void ExerciseCheck::observe(const checker::Event& event) {
     if (const std::string note = event.f == nemesis::NamedAction::name ? event.value.text_at("note") : "";
         note.starts_with("started "))
       actions_[event.value.field_or<std::int64_t>("id")] = event.f + note.substr(note.find(' '));
+    has_commands_ |= command_of(event).has_value();
     if (event.f == "step") load_served_during_steps_ = load_served_;
     return;
   }
@@ -73,6 +75,7 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
   const RunIntent intent = stages_.intent_or_default();
   std::map<std::string, Attempts> kinds;
   for (const FaultSpan& fault : faults) {
+    if (fault.note.ends_with(faults_suspended_note)) continue;
     Attempts& attempts = kinds[actions_.contains(fault.id) ? actions_.at(fault.id) : fault.kind];
     ++attempts.total;
     attempts.worked += fault.effect ? 1 : 0;
@@ -99,8 +102,9 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
 
 checker::Finding ExerciseCheck::finding(const std::vector<FaultSpan>& faults) const {
   checker::Finding finding{.check = check_name(checker::CheckKind::exercised)};
-  finding.summary = fmt::format("{} operations succeeded under load, {} of {} faults took effect", ok_,
-                                std::ranges::count(faults, true, &FaultSpan::effect), faults.size());
+  finding.summary =
+      fmt::format("{} of {} faults took effect", std::ranges::count(faults, true, &FaultSpan::effect), faults.size());
+  if (!has_commands_) finding.summary.insert(0, fmt::format("{} operations succeeded under load, ", ok_));
   if (const Overload& overload = stages_.overload_under_load; overload.seconds > 0)
     finding.summary += fmt::format("; for {} s {}", overload.seconds, words_of(overload.worst, plan_.nodes));
   // A failure counts however little the run did.

@@ -43,9 +43,11 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
   const std::string decided = stages.failed_early ? "the run had already failed" : "";
   if (!stages.ended || stages.interrupted) require(complete, {});
   if (intent.checks_steps) require(steps, {});
-  obligations.push_back({operations, "operations"});
+  const std::string no_clients = target.test ? "ordeal sends no operations beside test commands" : "";
+  if (!target.test || !target.test->history)
+    obligations.push_back({operations, "operations", target.test ? "the target does not define `test.history`" : ""});
   for (const std::string& check : workloads::own_checks_of(plan.workload)) {
-    if (const std::string waiver = unless_listed(plan, check); !waiver.empty())
+    if (const std::string waiver = unless_listed(plan, check); !waiver.empty() && !target.test)
       obligations.push_back({operations, check, waiver});
   }
   require(status, {target.status_path.empty() ? fmt::format("target {} does not define `status`", target.name) : "",
@@ -53,17 +55,30 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
   require(liveness, {unlisted(liveness)});
   // Without a load, the steps state when the cluster must serve.
   if (unlisted(availability).empty() || (stages.intent && stages.intent->has_load))
-    require(availability, {unlisted(availability)});
+    require(availability, {no_clients, unlisted(availability)});
   require(log_alarms, {unlisted(log_alarms)});
   require(exits, {});
   require(growth, {});
   if (unlisted(steady_leader).empty() || !intent.checks_steps) require(steady_leader, {});
   require(exercised, {intent.min_operations == 0 ? unrecorded : ""});
-  require(CheckKind::read_back, {unrecorded, decided});
-  require(convergence, {unrecorded, decided, unlisted(liveness)});
-  if (intent.has_final_write) require(final_write, {decided, unlisted(liveness)});
+  require(CheckKind::read_back, {no_clients, unrecorded, decided});
+  require(convergence, {no_clients, unrecorded, decided, unlisted(liveness)});
+  if (intent.has_final_write) require(final_write, {no_clients, decided, unlisted(liveness)});
   require(data_directory, {});
   return obligations;
+}
+
+Finding check_readiness(const Plan& plan, const RunStages& stages) {
+  const std::string name = check_name(CheckKind::liveness);
+  if (stages.recoveries.empty()) return {name, Verdict::unknown, "the run ended before recovery could be checked"};
+  for (const NodeRecovery& node : stages.recoveries) {
+    if (!node.excused.empty()) continue;
+    return excuse_slow_recovery(plan, stages,
+                                {name, Verdict::unavailable,
+                                 fmt::format("{} was not ready within {} after all faults were healed: {}", node.node,
+                                             duration_text(plan.recovery_within), node.last_error)});
+  }
+  return {name, Verdict::valid, "every node passed its readiness probe after healing"};
 }
 
 Finding check_read_back(const Plan& plan, const Target& target, const RunStages& stages) {

@@ -14,6 +14,7 @@
 #include "harness/record/logs/log_tail.h"
 #include "harness/record/logs/raft_line.h"
 #include "harness/record/redaction/printable.h"
+#include "harness/spec/target/target_variables.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
 
@@ -110,6 +111,7 @@ class RaftEventLogs {
     std::error_code no_nodes;
     for (const auto& node : std::filesystem::directory_iterator(run / "nodes", no_nodes))
       nodes_.insert(node.path().filename());
+    nodes_.erase(std::string(commands_directory));
   }
 
   RaftFinding check(const nemesis::Nodes& damaged, const checker::LinearizableOptions& limits) && {

@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "harness/text/quantities.h"
+#include "nemesis/inject/control.h"
 
 namespace ordeal::harness {
 namespace {
@@ -74,6 +75,22 @@ RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan,
   const double minutes = std::chrono::duration<double, std::ratio<60>>(load).count();
   if (minutes > 0) run.a_minute = static_cast<std::uint64_t>(std::llround(static_cast<double>(times) / minutes));
   return run;
+}
+
+void count_failpoint_hits(const checker::Event& event, FailpointHits& hits) {
+  const checker::Value* evidence = event.f == nemesis::NamedAction::name ? event.value.find("evidence") : nullptr;
+  const checker::Map* counts = evidence != nullptr ? evidence->get_if<checker::Map>() : nullptr;
+  if (counts == nullptr) return;
+  for (const auto& [name, count] : *counts) {
+    if (name.starts_with(nemesis::failpoint_prefix))
+      hits[name] += static_cast<std::uint64_t>(evidence->field_or<std::int64_t>(name));
+  }
+}
+
+void add_failpoint_coverage(const FailpointHits& hits, RunCoverage& coverage) {
+  for (const auto& [name, times] : hits)
+    coverage.situations.push_back(
+        {.name = name, .meaning = name, .times = times, .why_never = times > 0 ? "" : "enabled, but not hit"});
 }
 
 }  // namespace ordeal::harness

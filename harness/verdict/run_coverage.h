@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 
 #include "checker/coverage/coverage.h"
 #include "harness/record/results/results.h"
@@ -14,5 +15,9 @@ namespace ordeal::harness {
 // `plan`: nullptr for a scenario, whose faults are its steps.
 RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan, const Target& target,
                             std::chrono::nanoseconds load);
+
+using FailpointHits = std::map<std::string, std::uint64_t>;  // of each failpoint that an action has enabled
+void count_failpoint_hits(const checker::Event& event, FailpointHits& hits);
+void add_failpoint_coverage(const FailpointHits& hits, RunCoverage& coverage);
 
 }  // namespace ordeal::harness

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "checker/pipeline/check_kind.h"
+#include "harness/spec/target/target_variables.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
@@ -25,7 +26,7 @@ std::optional<checker::CheckResult> check_sdk_assertions(const SdkAssertions& as
   }
   for (const FailedSdkAssertion& failure : assertions.failures) {
     const std::string sentence =
-        fmt::format("{} {} \"{}\"{}", failure.node,
+        fmt::format("{} {} \"{}\"{}", failure.node == commands_directory ? "a test command" : failure.node,
                     failure.is_unreachable ? "reached the unreachable code" : "failed the assertion", failure.message,
                     failure.source.empty() ? "" : " at " + failure.source);
     const bool is_excused = damaged.contains(failure.node);

@@ -23,6 +23,17 @@ struct Reply {
   bool in_doubt = false;  // there was no answer, so the target may still do it
 };
 
+struct PerformedAction {
+  std::string name{};
+  Node node{};
+  std::string point{};            // the chosen failpoint; empty: none
+  std::size_t earlier_exits = 0;  // of all nodes
+  Reply reply{};
+};
+
+// The evidence of an action counts the hits of its failpoint under this prefix and the failpoint's name.
+inline constexpr std::string_view failpoint_prefix = "failpoint: ";
+
 // How the target changes its membership and its leader.
 struct ChangeRules {
   bool transfers = true;  // it has a request for leadership transfers
@@ -54,8 +65,13 @@ class Control {
 
   // The names of the target's actions, each with the role that runs it; empty: the group under test.
   virtual std::map<std::string, std::string> actions() const { return {}; }
-  virtual Reply perform(const std::string& /*action*/, const Node& /*at*/) { return {}; }  // accepted: it had an effect
-  virtual Reply undo(const std::string& /*action*/, const Node& /*at*/) { return {.accepted = true}; }
+  virtual PerformedAction perform(const std::string& /*action*/, const Node& /*at*/, std::uint64_t /*seed*/) {
+    return {};
+  }
+  virtual Reply effect_of(const PerformedAction& action) { return action.reply; }  // accepted: it has had one by now
+  virtual Reply undo(const PerformedAction& /*action*/) { return {.accepted = true}; }
+  // Restarts the nodes that an action has crashed. False: no action can do that.
+  virtual bool restart_crashed() { return false; }
 
   // Nodes that are no members and do not run.
   virtual Nodes spares() const = 0;

@@ -196,8 +196,10 @@ void Scheduler::on_exec(Thread& thread) {
 
 void Scheduler::on_death(Thread& running, Thread& dead, int wait_status) {
   Process& process = dead.process;
-  // The supervisor handles every SIGKILL of the simulation itself.
-  if (&process != &running.process || (WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGKILL)) {
+  // The supervisor handles every SIGKILL of the simulation itself, except that of the watchdog.
+  const bool has_cpu_limit = machine_.options.client_cpu_limit && process.host->number == 0 && !process.is_harness;
+  if (&process != &running.process ||
+      (!has_cpu_limit && WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGKILL)) {
     throw std::runtime_error(
         fmt::format("a process of {} was killed from outside of the simulation; check whether memory ran out",
                     host_name(process.host->number)));

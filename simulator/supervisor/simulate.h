@@ -29,6 +29,8 @@ struct Options {
   std::uint32_t address = 0x0a4d00fe;                              // of the function's own host
   std::string data_directory = "/run";                             // a new tmpfs, whose files get virtual timestamps
   std::chrono::nanoseconds spin_limit = std::chrono::seconds(10);  // CPU time that a thread may use without waiting
+  // Replaces that limit for the programs on the host of the harness. One that exceeds it is killed.
+  std::optional<std::chrono::nanoseconds> client_cpu_limit{};
 
   struct Debug {
     std::chrono::nanoseconds at;  // or as soon afterwards as the host runs a program

@@ -113,6 +113,10 @@ void Watchdog::check_spinning(const Thread& running) {
   if (running.process.is_harness || ::clock_getcpuclockid(running.process.id, &clock) != 0) return;
   const Time used = real_clock(clock), limit = machine_.options.spin_limit;
   if (!cpu_time_) cpu_time_ = used;
+  if (const auto client_limit = machine_.options.client_cpu_limit; client_limit && running.process.host->number == 0) {
+    if (used - *cpu_time_ > *client_limit) ::kill(running.process.id, SIGKILL);
+    return;
+  }
   if (used - *cpu_time_ < limit) return;
   machine_.unsupported(running, fmt::format("spins: it has used {:g} s of CPU time without waiting",
                                             std::chrono::duration<double>(limit).count()));

@@ -2,6 +2,7 @@
 
     primary_store.py NODE ADDRESS PRIMARY DATA    runs a node
     primary_store.py                              runs an adapter
+    primary_store.py drive|verify                 runs a test command
 
 It is linearizable and durable, except for what the file traits.txt beside it lists. No target file names that file.
 """
@@ -60,6 +61,7 @@ class Node:
         self.name, self.primary = name, primary
         self.lock = _thread.allocate_lock()
         self.first_write, self.cache = None, {}
+        self.failpoints = {}  # the hits of those that are enabled
         self.has_restarted = os.path.exists("started")
         os.makedirs("started", exist_ok=True)
         sync(".")
@@ -86,7 +88,23 @@ class Node:
         fields = ['"raft":"vote"', '"term":1', f'"for":"server-of-{choice}"']
         print("{%s}" % ",".join(sorted(fields) if "sorts-keys" in TRAITS else fields), flush=True)
 
+    def reach(self, point):
+        if point not in self.failpoints:
+            return
+        self.failpoints[point] += 1
+        if "crashes-at-failpoint" in TRAITS:
+            os.write(2, f"panic: failpoint {point}\n".encode() + b"fatal error: bug\n" * ("fails-twice" in TRAITS))
+            os._exit(2)
+
+    def control(self, verb, point):
+        if verb == "enable":
+            self.failpoints[point] = 0
+        if point not in self.failpoints:
+            return 400, "disabled"
+        return 200, str(self.failpoints.pop(point) if verb == "disable" else self.failpoints[point])
+
     def write(self, key, value):
+        self.reach("beforeWrite")
         self.first_write = self.first_write or time.monotonic()
         age = time.monotonic() - self.first_write
         if "hangs" in TRAITS and 1 < age < 15 or "deadlocks" in TRAITS and age > 1:
@@ -126,10 +144,14 @@ class Node:
 
     def respond(self, path):
         _, verb, *arguments = path.split("/")
+        if verb in ("enable", "disable", "hits"):
+            return self.control(verb, *arguments)
         if verb in ("read", "write"):
+            if "rejects-clients" in TRAITS:
+                os.abort()
             return getattr(self, verb)(*arguments) if self.name == "n1" else call(self.primary, path)
         pages = {"status": self.status(0), "groups": f"[{self.status(0)},{self.status(1)}]",
-                 "id": "server-of-" + self.name}
+                 "id": "server-of-" + self.name, "points": "beforeWrite,unreachable,$(unsafe),"}
         return (200, pages[verb]) if verb in pages else (404, "-")
 
     def serve(self, descriptor):
@@ -173,4 +195,40 @@ def run_adapter():
         _thread.start_new_thread(perform, (json.loads(line),))
 
 
-run_node(*sys.argv[1:]) if sys.argv[1:] else run_adapter()
+def perform_until_done(f, key, value="null"):
+    """Sends an operation to the primary, appends it to the history, and returns its value."""
+    def record(kind):
+        with open("history.jsonl", "a") as history:
+            print(f'{{"process":0,"type":"{kind}","f":"{f}","key":"{key}","value":{value},"time":{time.time_ns()}}}',
+                  file=history)
+
+    record("invoke")
+    while True:
+        try:
+            seen = call(os.environ["ORDEAL_ENDPOINTS"].split(":")[0], f"/{f}/{key}/{value}".removesuffix("/null"))[1]
+            break
+        except OSError:
+            time.sleep(0.1)
+    value = seen.replace("-", "null") if f == "read" else value
+    record("ok")
+    return value
+
+
+def drive():
+    for value in "12":
+        perform_until_done("write", "x", value)
+    with open("seen", "w") as seen:
+        seen.write(perform_until_done("read", "x"))
+    while not os.path.exists(os.environ["ORDEAL_STOP_FILE"]):
+        time.sleep(0.1)
+    perform_until_done("read", "x")
+
+
+def verify():
+    assert open("seen").read() == perform_until_done("read", "x") == "2"
+
+
+if len(sys.argv) > 2:
+    run_node(*sys.argv[1:])
+else:
+    {"": run_adapter, "drive": drive, "verify": verify}["".join(sys.argv[1:])]()

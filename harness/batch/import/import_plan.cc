@@ -111,7 +111,7 @@ Test TestImporter::load_from_plan(TestRequest request) {
   plan.seed = request.seed;
   draw_open_choices(plan, target);
   std::vector<std::string> notes;
-  if (is_on_another && !sets(overrides, "workload")) leave_out_cas(plan, target, notes);
+  if (is_on_another && !target.test && !sets(overrides, "workload")) leave_out_cas(plan, target, notes);
   if (is_on_another && !sets(overrides, "nemesis.faults")) leave_out_excluded_faults(plan, target, notes);
   for (const std::string& note : notes) {
     if (printed_.insert(path + note).second) os::log_info("{}: {}", quotable_path(request.name), note);

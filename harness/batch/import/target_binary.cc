@@ -5,6 +5,7 @@
 #include "harness/cluster/builds/find_binary.h"
 #include "harness/cluster/builds/image.h"
 #include "harness/cluster/builds/version.h"
+#include "harness/cluster/commands/test_template.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/schema/config_error.h"
 
@@ -28,6 +29,7 @@ std::string why_missing(const Target& target) {
 }  // namespace
 
 std::filesystem::path target_binary(const std::string& instead, const Target& target) {
+  if (target.test) test_templates(*target.test);  // a mistake in them is a usage error too
   if (target.image) {
     std::filesystem::path image = std::filesystem::absolute(instead.empty() ? target.binary : instead);
     load_image(image, *target.image);

@@ -20,7 +20,7 @@ struct TestRequest {
   std::optional<std::uint64_t> seed{};
   std::vector<std::string> overrides{};  // PATH=VALUE
   std::string schedule{};                // a schedule.jsonl that replaces the generated faults
-  std::vector<std::string> without{};    // shipped scenarios that `all` and `varied` leave out
+  std::vector<std::string> without{};    // shipped scenarios that `all` leaves out
   std::optional<std::chrono::nanoseconds> time_limit{};
   std::string simulation{};  // a simulation.json whose run is repeated
   bool deterministic = false, keep_going = false, compact = false;

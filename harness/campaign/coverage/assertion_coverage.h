@@ -1,4 +1,4 @@
-// Which assertions of the Antithesis SDK the runs of a campaign have satisfied. Pure; any thread.
+// Which of the target's SDK assertions, test commands and failpoints a campaign has covered. Pure; any thread.
 
 #pragma once
 
@@ -9,7 +9,7 @@
 
 namespace ordeal::harness {
 
-// Both are empty if the target has reported no assertion that counts as coverage.
+// Both are empty if the target has none of these.
 std::string assertion_summary(const CampaignSummary& night);
 Markup assertion_table(const CampaignSummary& night);
 

@@ -38,6 +38,7 @@ std::unique_ptr<Client> make_one(const ClientOptions& options, boost::asio::io_c
 }  // namespace
 
 std::unique_ptr<Client> make_client(const ClientOptions& options, boost::asio::io_context& io) {
+  assert(!options.client.is_disabled);
   const ClientKind kind = options.client.kind;
   const bool may_be_redirected = kind == ClientKind::templated || kind == ClientKind::adapter;
   if (!may_be_redirected || !options.client.guide) return make_one(options, io);

@@ -24,6 +24,14 @@ std::filesystem::path find_executable(const Target& target, const std::string& n
 
 namespace {
 
+std::optional<OwnImage> image_of_node(const Target& target, const std::string& node,
+                                      const std::filesystem::path& binary) {
+  for (const Role& role : target.roles) {
+    if (role.image && role.runs_on(node)) return role.image;
+  }
+  return target.image ? std::optional(OwnImage{binary, *target.image}) : std::nullopt;
+}
+
 std::vector<NodeVariables> variables_of(const Target& target, const std::vector<SandboxNode>& nodes,
                                         const std::filesystem::path& binary, const std::filesystem::path& run_folder,
                                         std::size_t spares) {
@@ -34,7 +42,8 @@ std::vector<NodeVariables> variables_of(const Target& target, const std::vector<
     variables.id = static_cast<int>(all.size());
     variables.ip = node.address;
     variables.data = run_folder / "nodes" / node.name / "data";
-    variables.binary = target.image ? load_image(binary, *target.image).entrypoint_text() : binary.native();
+    const std::optional<OwnImage> image = image_of_node(target, node.name, binary);
+    variables.binary = image ? load_image(image->path, image->spec).entrypoint_text() : binary.native();
     for (const Role& role : target.roles) variables.roles[role.name] = role.nodes;
     if (target.groups) variables.group_size = target.groups->size;
     variables.ports = loopback_ports(target.loopback, static_cast<int>(nodes.size()));
@@ -106,12 +115,15 @@ std::vector<NodeDescription> describe_nodes(const Target& target, const std::vec
     const NodeVariables& variables = all[i];
     NodeDescription& node = descriptions.emplace_back();
     node.sandbox = nodes[i];
-    node.sandbox.private_home = home;
-    if (target.image) node.sandbox.container = std::make_shared<Container>(target, program);
     node.data = variables.data;
     node.folder = node.data.parent_path();
     const Target own = target_of_node(target, variables);
-    node.executable = find_executable(target, substitute(own.command[0], variables), program);
+    if (const auto image = image_of_node(target, variables.node, program)) {
+      node.sandbox.container = std::make_shared<Container>(own, image->path);
+    } else {
+      node.sandbox.private_home = home;
+    }
+    node.executable = find_executable(own, substitute(own.command[0], variables), program);
     node.variables = variables;
     node.endpoint = substitute(own.endpoint, variables);
   }

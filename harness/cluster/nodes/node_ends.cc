@@ -19,6 +19,7 @@
 #include "harness/cluster/nodes/node_life.h"
 #include "harness/cluster/nodes/process_table.h"
 #include "harness/cluster/probes/resource_usage.h"
+#include "harness/record/events/reason_for_end.h"
 #include "harness/text/json_field.h"
 #include "nemesis/inject/process/program_seen.h"
 #include "os/process.h"
@@ -62,12 +63,23 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
   exit.node = node.name();
   exit.time = clock_();
   exit.status = os::describe_status(wait_status);
+  std::set<std::string> expected_crashes;
   {
     const std::lock_guard lock(mutex_);
     exit.expected = (node.exit_wanted || node.may_end || node.joining) && !os::is_crash(wait_status);
     // Stopping is the right response to a failed write, and abort() is how C and C++ programs panic. There is no time
     // limit, because a crash handler or a core dump can take seconds.
     exit.expected |= WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGABRT && node.may_abort;
+    if (!exit.expected && (WIFEXITED(wait_status) || WTERMSIG(wait_status) == SIGABRT))
+      expected_crashes = node.expected_crashes;
+  }
+  constexpr std::size_t longest_stack = 200;
+  for (const std::string& pattern : expected_crashes) {
+    const std::optional<std::string> line = final_crash_line(node.log.last_lines(longest_stack), pattern);
+    if (!line) continue;
+    exit.last_lines = {*line};
+    const std::lock_guard lock(mutex_);
+    exit.expected = node.awaits_restart = true;
   }
   if (!exit.expected) exit.last_lines = node.log.last_lines();
   node.log.mark(fmt::format("{} (pid {}) ended at {:.3f} s: {}{}", node.name(), pid, in_seconds(exit.time), exit.status,
@@ -131,6 +143,12 @@ void NodeProcesses::permit_exit(const nemesis::Node& name, std::string_view why)
     if (!lives || std::exchange(node.may_end, true)) return;
   }
   node.log.mark(fmt::format("from {:.3f} s on {}{}{}", in_seconds(clock_()), node.name(), may_end_mark, why));
+}
+
+void NodeProcesses::expect_crash(const nemesis::Node& name, const std::string& pattern) {
+  Node& node = at(name);
+  if (const std::lock_guard lock(mutex_); !node.expected_crashes.insert(pattern).second) return;
+  node.log.mark(std::string(expected_crash_mark) + pattern);
 }
 
 void NodeProcesses::expect_removal(const nemesis::Node& name) {

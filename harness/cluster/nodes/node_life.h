@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 
@@ -58,9 +59,11 @@ struct NodeProcesses::Node {
   bool running = false;
   bool elsewhere = false;  // `session` is a process of another machine
   bool exit_wanted = false;
-  bool may_abort = false;  // in response to a disk error
-  bool may_end = false;    // it may end by itself without being blamed
-  bool removing = false;   // its removal was asked for, and may have been done
+  bool may_abort = false;                  // in response to a disk error
+  bool may_end = false;                    // it may end by itself without being blamed
+  bool removing = false;                   // its removal was asked for, and may have been done
+  std::set<std::string> expected_crashes;  // patterns; see expect_crash()
+  bool awaits_restart = false;             // after such a crash
   // Since when it has been ready in its present life, if that is watched.
   std::optional<std::chrono::steady_clock::time_point> ready;
   std::string status = "never started";     // or how it ended last

@@ -146,7 +146,8 @@ NodeProbe NodeProcesses::question(const nemesis::Node& node, const ProbeSpec& qu
         fmt::format("target {}: a probe uses `adapter`, which requires `client: adapter`", target_.name));
   require_askable(asked.question);
   if (question.way == ProbeSpec::Way::command) {
-    asked.executable = find_executable(target, asked.question.command.front(), values.binary);
+    asked.executable = asked.question.command.front();
+    if (!asked.node.container) asked.executable = find_executable(target, asked.executable, values.binary);
   }
   add_access(asked, node, *access_);
   return asked;

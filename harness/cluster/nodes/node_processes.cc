@@ -180,7 +180,8 @@ void NodeProcesses::report_outside_file(const nemesis::OutsideFile& file) const 
   nemesis::OutsideFile shown = file;
   shown.path = printable(file.path);
   // In a container, an older file comes from the image, which no run changes.
-  if (target_.image && file.use == nemesis::OutsideFile::Use::left_over) shown.use = nemesis::OutsideFile::Use::written;
+  if (at(file.node).description.sandbox.container && file.use == nemesis::OutsideFile::Use::left_over)
+    shown.use = nemesis::OutsideFile::Use::written;
   listeners_.outside_file(shown);
 }
 

@@ -153,6 +153,10 @@ class NodeProcesses : public nemesis::Cluster {
   // The same in all its lives until start_anew(), because its removal from the members was asked for: a server that is
   // down then learns of it only when it starts again.
   virtual void expect_removal(const nemesis::Node& node);
+  // From now on, a log line that matches the pattern is no alarm, and a crash with it is expected. Such an exit has
+  // that line as its `last_lines`. This outlasts a restart, which may come just before the failpoint is enabled.
+  void expect_crash(const nemesis::Node& node, const std::string& pattern);
+  void restart_after_expected_crashes();  // throws like start()
   std::optional<std::string> await_exit(const nemesis::Node& node, std::chrono::milliseconds within) override;
   std::optional<std::string> end_of(const nemesis::Node& node) override;
   // Same command line and data folder as before, unless set_version() changed something. First kills what is left of

@@ -43,6 +43,14 @@ void NodeProcesses::start(const nemesis::Node& name) {
   launch_one(node);
 }
 
+void NodeProcesses::restart_after_expected_crashes() {
+  const std::lock_guard one_at_a_time(starting_);
+  for (const auto& node : nodes_) {
+    if (const std::lock_guard lock(mutex_); closed_ || node->spare || !node->awaits_restart) continue;
+    launch_one(*node);
+  }
+}
+
 // The caller must hold starting_.
 void NodeProcesses::launch_one(Node& node) {
   require_startable(node);
@@ -92,6 +100,7 @@ void NodeProcesses::launch_one(Node& node) {
     node.exit_wanted = false;
     node.may_end = false;
     node.may_abort = false;
+    node.awaits_restart = false;
     return node.removing;
   }();
   if (removing) permit_exit(node.name(), being_removed);

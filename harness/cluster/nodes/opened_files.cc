@@ -34,7 +34,7 @@ void separate_sdk_output(const nemesis::OpenedFile& link) {
 }  // namespace
 
 void OpenedFiles::before_open(const nemesis::OpenedFile& file) {
-  static const RE2 sdk_output(R"(/nodes/\w+/antithesis-[\d-]+\.jsonl$)"), of_kernel("^/(proc|sys)/");
+  static const RE2 sdk_output(R"(/nodes/(\w+/antithesis-[\d-]+|test/+sdk)\.jsonl$)"), of_kernel("^/(proc|sys)/");
   const std::string& path = file.path.native();
   if (nemesis::is_within(path, run_)) {
     if (file.writes && RE2::PartialMatch(path, sdk_output)) separate_sdk_output(file);

@@ -148,43 +148,6 @@ nemesis::Reply TargetControl::remove(const nemesis::Node& asked, const nemesis::
   return reply;
 }
 
-std::map<std::string, std::string> TargetControl::actions() const {
-  std::map<std::string, std::string> roles;
-  for (const auto& [name, action] : target_.actions) roles[name] = action.role;
-  return roles;
-}
-
-nemesis::Reply TargetControl::run_steps(const std::vector<SetupStep>& steps, const nemesis::Node& at) {
-  for (const SetupStep& step : steps) {
-    const std::string why = nodes_.try_step_and_wait(at, step, std::chrono::ceil<Within>(step.within));
-    if (!why.empty()) return {.accepted = false, .said = why};
-  }
-  return {.accepted = true, .said = "succeeded"};
-}
-
-nemesis::Reply TargetControl::perform(const std::string& action, const nemesis::Node& at) {
-  const ActionSpec& declared = target_.actions.at(action);
-  if (!declared.evidence) return run_steps(declared.steps, at);
-  SetupStep probe = *declared.evidence;
-  const std::string& name = probe.captures.front().name += " of " + action;
-  if (nemesis::Reply reply = run_steps({probe}, at); !reply.accepted)
-    return {.said = "not sent, because `evidence` failed beforehand: " + reply.said};
-  const std::string before = nodes_.variables(at).captured(name).value();
-  std::vector<SetupStep> steps = declared.steps;
-  steps.push_back(probe);
-  if (nemesis::Reply reply = run_steps(steps, at); !reply.accepted) return reply;
-  const std::string after = nodes_.variables(at).captured(name).value();
-  return {.accepted = before != after,
-          .said = printable(fmt::format("the evidence went from {} to {}", before, after))};
-}
-
-nemesis::Reply TargetControl::undo(const std::string& action, const nemesis::Node& at) {
-  std::vector<SetupStep> steps = target_.actions.at(action).undo;
-  // Such a step is skipped if it uses a value that an interrupted action did not capture.
-  for (SetupStep& step : steps) step.when = SetupStep::When::each_start;
-  return run_steps(steps, at);
-}
-
 nemesis::Nodes TargetControl::spares() const {
   return nodes_.spares();
 }

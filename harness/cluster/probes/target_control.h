@@ -7,6 +7,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,14 +35,19 @@ class TargetControl final : public nemesis::Control {
   nemesis::Reply promote(const nemesis::Node& asked, const nemesis::Member& member, Within within) override;
   nemesis::Reply remove(const nemesis::Node& asked, const nemesis::Member& member, Within within) override;
   std::map<std::string, std::string> actions() const override;
-  nemesis::Reply perform(const std::string& action, const nemesis::Node& at) override;
-  nemesis::Reply undo(const std::string& action, const nemesis::Node& at) override;
+  nemesis::PerformedAction perform(const std::string& name, const nemesis::Node& at, std::uint64_t seed) override;
+  nemesis::Reply effect_of(const nemesis::PerformedAction& action) override;
+  nemesis::Reply undo(const nemesis::PerformedAction& action) override;
+  bool restart_crashed() override;
   nemesis::Nodes spares() const override;
   void start_anew(const nemesis::Node& node, const nemesis::Nodes& beside, const nemesis::Node& first) override;
   void retire(const nemesis::Node& node) override;
 
  private:
-  nemesis::Reply run_steps(const std::vector<SetupStep>& steps, const nemesis::Node& at);
+  nemesis::Reply run_steps(const std::vector<SetupStep>& steps, const nemesis::PerformedAction& action);
+  nemesis::Reply run_with_evidence(const nemesis::PerformedAction& action);
+  nemesis::Reply choose_point(nemesis::PerformedAction& action, std::uint64_t seed) const;
+  std::vector<NodeExit> exits_since(const nemesis::PerformedAction& action) const;
   nemesis::Reply send(const ChangeRequest& request, const nemesis::Node& asked, const nemesis::Member& about,
                       Within within) const;
   ProbeResponse ask(const ProbeSpec& question, const nemesis::Node& asked, const MemberVariables& about,
@@ -51,7 +57,8 @@ class TargetControl final : public nemesis::Control {
   NodeProcesses& nodes_;
   ChangeTrace trace_;
   std::mutex mutex_;
-  std::map<nemesis::Node, int> announced_;  // by add(); guarded by mutex_
+  std::map<nemesis::Node, int> announced_;                          // by add(); guarded by mutex_
+  std::set<std::pair<nemesis::Node, std::string>> enabled_points_;  // guarded by mutex_
 };
 
 // Reads the list of members in a target's answer; nullopt: it contains none. `node_by_text` maps the text that

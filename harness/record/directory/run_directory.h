@@ -34,6 +34,8 @@ class RunDirectory {
   std::filesystem::path test() const { return path_ / "test.json"; }
   std::filesystem::path inputs() const { return path() / "inputs.txt"; }  // the files that the nodes read
   std::filesystem::path history() const;                                  // or history.jsonl.zst, if only that exists
+  // The history that test commands wrote, on the clock of the run. The check creates it.
+  std::filesystem::path operations() const { return path_ / "operations.jsonl"; }
   std::filesystem::path shrunk_plan() const { return path_ / "shrunk.yaml"; }
   std::filesystem::path shrunk_scenario() const { return path_ / "shrunk-scenario.yaml"; }
   std::filesystem::path regression() const { return path_ / "regression.yaml"; }

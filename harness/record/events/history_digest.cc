@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checker/status/leader_claim.h"
+#include "harness/record/events/command_event.h"
 #include "harness/record/events/inferred_leader.h"
 
 namespace ordeal::harness {
@@ -108,6 +109,9 @@ void HistoryDigest::observe_failure(const Event& event) {
     failures_.insert(
         {CheckKind::convergence,
          {{healed_, "all faults are healed"}, {event.time, value.text_at("node") + " has not converged"}}});
+  } else if (const auto command = command_of(event)) {
+    if (command->state == CommandEvent::State::exited && !command->has_succeeded())
+      failures_.try_emplace(CheckKind::commands, 1, FailureMoment{event.time, command->name + " fails"});
   } else if (event.f == "impossible-reply") {
     failures_.try_emplace(CheckKind::replies, 1,
                           FailureMoment{event.time, value.text_at("node") + " sends an impossible response"});

@@ -1,11 +1,15 @@
 #include "harness/record/events/reason_for_end.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <array>
 #include <cctype>
 #include <csignal>
 #include <span>
 #include <string_view>
+
+#include "harness/text/json_field.h"
 
 namespace ordeal::harness {
 namespace {
@@ -67,6 +71,15 @@ bool is_crash_exit(const std::string& status, const std::vector<std::string>& la
     if (status == "exit status " + std::to_string(128 + signal)) return true;
   }
   return status.starts_with("exit status") && last_with(last_lines, runtime_crashes).has_value();
+}
+
+std::optional<std::string> final_crash_line(const std::vector<std::string>& lines, const std::string& pattern) {
+  for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
+    if (RE2::PartialMatch(*line, compiled_pattern(pattern))) return *line;
+    const bool is_of_stack = line->starts_with(' ') || line->starts_with('\t');
+    if (!is_of_stack && (last_with({*line}, announcements) || last_with({*line}, runtime_crashes))) break;
+  }
+  return std::nullopt;
 }
 
 std::string reason_for_end(const std::vector<std::string>& lines) {

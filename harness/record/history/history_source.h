@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "checker/formats/json/json_lines_stream.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/record/history/open_bytes.h"
 
 namespace ordeal::harness {
@@ -22,6 +23,12 @@ struct RunHistory {
 
 inline void for_each_event(const std::filesystem::path& file, const std::function<void(const checker::Event&)>& visit) {
   RunHistory(file).events.for_all(visit);
+}
+
+// For reports: the run's history, followed by the operations of its test commands.
+inline void for_each_event(const RunDirectory& run, const std::function<void(const checker::Event&)>& visit) {
+  for_each_event(run.history(), visit);
+  if (exists(run.operations())) for_each_event(run.operations(), visit);
 }
 
 }  // namespace ordeal::harness

@@ -21,6 +21,7 @@
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/record/redaction/secrets.h"
+#include "harness/spec/target/target_variables.h"
 #include "os/descriptor.h"
 
 namespace ordeal::harness {
@@ -83,6 +84,9 @@ class Scanner {
   void end_line() {
     if (!in_pieces_ && pending_.starts_with(harness_mark)) {
       read_mark(std::string_view(pending_).substr(harness_mark.size()));
+    } else if (std::ranges::any_of(expected_crashes_,
+                                   [&](const auto& one) { return RE2::PartialMatch(pending_, *one); })) {
+      forget_panic_header();
     } else if (wants_more()) {
       search(pending_, false);
     }
@@ -95,11 +99,23 @@ class Scanner {
   std::vector<LogAlarm> take() { return std::move(found_); }
 
  private:
+  // Rust announces a panic on the line before its message.
+  void forget_panic_header() {
+    if (found_.empty() || found_.back().line + 1 != line_ ||
+        found_.back().text.find("panicked at") == std::string::npos)
+      return;
+    if (found_.back().permitted_because.empty()) --counted_;
+    found_.pop_back();
+  }
+
   // Reads a line of the harness. If the node crashed, nothing in that life is excused, whatever was done to it.
   void read_mark(std::string_view mark) {
     if (mark.starts_with(starting_mark)) {
       permitted_because_.clear();
       life_began_ = found_.size();
+    } else if (mark.starts_with(expected_crash_mark)) {
+      expected_crashes_.push_back(
+          std::make_shared<RE2>(std::string(mark.substr(expected_crash_mark.size())), RE2::Quiet));
     } else if (mark.ends_with(unexpected_mark)) {
       for (std::size_t i = life_began_; i < found_.size(); ++i) found_[i].permitted_because.clear();
       counted_ = static_cast<std::size_t>(std::ranges::count(found_, std::string(), &LogAlarm::permitted_because));
@@ -133,6 +149,7 @@ class Scanner {
   std::size_t line_ = 1;
   bool in_pieces_ = false;   // `pending_` continues a line whose first part was searched already
   bool line_found_ = false;  // a line counts only once
+  std::vector<std::shared_ptr<RE2>> expected_crashes_;
   std::vector<LogAlarm> found_;
   std::size_t counted_ = 0;        // how many of found_ are not permitted
   std::size_t life_began_ = 0;     // index in found_ of the first alarm in the node's present life
@@ -179,6 +196,7 @@ std::vector<std::string> node_folders(const std::filesystem::path& nodes) {
   std::vector<std::string> names;
   if (std::filesystem::is_directory(nodes))
     for (const auto& entry : std::filesystem::directory_iterator(nodes)) names.push_back(entry.path().filename());
+  std::erase(names, commands_directory);
   std::sort(names.begin(), names.end(), in_order_of_number);
   return names;
 }

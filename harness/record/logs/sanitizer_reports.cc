@@ -12,6 +12,7 @@
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/logs/log_tail.h"
 #include "harness/record/redaction/printable.h"
+#include "harness/spec/target/target_variables.h"
 
 namespace ordeal::harness {
 namespace {
@@ -113,6 +114,7 @@ std::vector<SanitizerReport> read_sanitizer_reports(const std::filesystem::path&
                                               std::filesystem::directory_iterator{});
   std::vector<SanitizerReport> reports;
   for (const std::filesystem::path& node : nodes) {
+    if (node.filename() == commands_directory) continue;
     for (const char* log : {standard_error, standard_output}) {
       SanitizerLogReader reader(node.filename(), (node / log).lexically_relative(run), reports);
       for_each_log_line(node / log, [&](std::string_view line) { reader.read(line); });

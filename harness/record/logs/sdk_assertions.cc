@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "harness/record/redaction/printable.h"
+#include "harness/spec/target/target_variables.h"
 #include "harness/text/json_field.h"
 #include "os/descriptor.h"
 
@@ -68,6 +69,7 @@ class SdkFileReader {
     const bool is_hit = field("hit") == "true";
     if (field("must_hit") == "true" && (found_.goals.size() < max_goals || found_.goals.contains(message)))
       found_.goals[message] += is_hit && (type != "sometimes" || field("condition") == "true") ? 1U : 0U;
+    found_.has_checked |= is_hit && type == "always" && node_ == commands_directory;
     const bool is_unreachable = type == "reachability" && field("must_hit") == "false";
     const bool has_failed = is_hit && (is_unreachable || (type == "always" && field("condition") == "false"));
     if (!has_failed || std::ranges::count(found_.failures, node_, &FailedSdkAssertion::node) >= max_failures) return;
@@ -98,7 +100,8 @@ std::vector<fs::path> sdk_output_files(const fs::path& node_folder) {
   std::error_code missing;
   for (const fs::directory_entry& entry : fs::directory_iterator(node_folder, missing)) {
     const std::string name = entry.path().filename();
-    if (name.starts_with("antithesis-") && name.ends_with(".jsonl") &&
+    const bool is_shared = name.starts_with("sdk") && node_folder.filename() == commands_directory;
+    if ((is_shared || name.starts_with("antithesis-")) && name.ends_with(".jsonl") &&
         fs::is_regular_file(entry.symlink_status(missing)))
       files.push_back(entry.path());
   }

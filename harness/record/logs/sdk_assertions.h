@@ -35,6 +35,7 @@ struct FailedSdkAssertion {
 // The texts are printable and redacted.
 struct SdkAssertions {
   bool is_used = false;
+  bool has_checked = false;                    // a test command has evaluated an assertion that should always hold
   std::vector<FailedSdkAssertion> failures{};  // the first 20 of each node
   // The first 2,000 assertions that a test should satisfy, by message, and how often they were reported as satisfied.
   std::map<std::string, std::uint64_t> goals{};

@@ -3,7 +3,15 @@
 #include <algorithm>
 #include <functional>
 
+#include "checker/pipeline/check_kind.h"
+
 namespace ordeal::harness {
+
+const checker::Finding* commands_finding(const Results& results) {
+  const auto found =
+      std::ranges::find(results.findings, check_name(checker::CheckKind::commands), &checker::Finding::check);
+  return found == results.findings.end() ? nullptr : &*found;
+}
 
 OutcomeCounts all_operations(const Results& results) {
   OutcomeCounts all;

@@ -149,6 +149,7 @@ struct Results {
 };
 
 OutcomeCounts all_operations(const Results& results);
+const checker::Finding* commands_finding(const Results& results);  // nullptr: the run had no test commands
 std::vector<NodeExit> unexpected_exits(const Results& results);
 std::vector<checker::Finding> worst_first(std::vector<checker::Finding> findings);
 std::vector<std::pair<std::string, std::uint64_t>> most_frequent_first(

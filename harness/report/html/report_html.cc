@@ -130,7 +130,10 @@ Markup figures(const Results& results) {
   add("operations", grouped(all.total()),
       fmt::format("ok {}, fail {}, info {}", grouped(all.ok), grouped(all.fail), grouped(all.info)));
   if (const auto [p50, p99, max] = results.latencies; max.count() == 0) {
-    add("latency", "–", all.ok == 0 ? "no operation succeeded" : "the history has no timestamps");
+    add("latency", "–",
+        all.total() == 0 && commands_finding(results) != nullptr ? "the test commands wrote no history"
+        : all.ok == 0                                            ? "no operation succeeded"
+                                                                 : "the history has no timestamps");
   } else {
     add("latency p50", duration_text(p50), fmt::format("p99 {}, max {}", duration_text(p99), duration_text(max)));
   }

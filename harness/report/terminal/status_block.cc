@@ -95,16 +95,18 @@ std::vector<std::string> status_lines(const Status& status, int columns) {
   lines.push_back(fmt::format("leader {}   faults: {}", status.leader.empty() ? "unknown" : status.leader,
                               fault_list(status.faults)));
   lines.push_back(status.total > 0 ? "checked " + checked_text(status) : "not checking yet");
+  if (!status.has_clients) lines[1] = "running test commands";
   const auto width = static_cast<std::size_t>(std::max(columns, narrowest));
   for (std::string& line : lines) line = elided(for_terminal(line), width);
   return lines;
 }
 
 std::string status_line(const Status& status) {
-  std::string line =
-      fmt::format("{} {}: {} ops/s, ok {} fail {} info {}; leader {}", whole_seconds(status.elapsed), status.phase,
-                  grouped(speed(status.ops_per_second)), grouped(status.counts.ok), grouped(status.counts.fail),
-                  grouped(status.counts.info), status.leader.empty() ? "unknown" : status.leader);
+  std::string line = fmt::format("{} {}: ", whole_seconds(status.elapsed), status.phase);
+  if (status.has_clients)
+    line += fmt::format("{} ops/s, ok {} fail {} info {}; ", grouped(speed(status.ops_per_second)),
+                        grouped(status.counts.ok), grouped(status.counts.fail), grouped(status.counts.info));
+  line += "leader " + (status.leader.empty() ? "unknown" : status.leader);
   if (!status.faults.empty()) line += "; faults: " + fault_list(status.faults);
   if (status.total > 0) line += "; checked " + checked_text(status);
   return for_terminal(line);

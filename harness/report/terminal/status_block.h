@@ -25,7 +25,8 @@ struct Status {
   std::vector<std::string> faults;       // active now: "partition halves", "kill leader n2"
   std::string leader;                    // empty: not known
   std::size_t checked = 0, total = 0;    // operations that the checker decided, of how many; total 0: not checking
-  bool live = false;  // the check goes on beside the load: show how far it is behind, not how much is done
+  bool live = false;        // the check goes on beside the load: show how far it is behind, not how much is done
+  bool has_clients = true;  // false: test commands send the operations, so there is nothing to count
 };
 
 // The block: four lines without a final newline, none wider than `columns` (too long ones end in …; at least 20

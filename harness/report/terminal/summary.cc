@@ -276,7 +276,7 @@ std::string to_summary(const Results& results, const std::string& report_path, b
   write_verdict(page, results, headlines);
   write_run(page, results);
   // A bare history is not counted if its verdict is unknown.
-  if (!results.operations.empty() || !results.plan.empty()) {
+  if (!results.operations.empty() || (!results.plan.empty() && commands_finding(results) == nullptr)) {
     page.line(operation_table(results).text(2));
     write_speed(page, results);
   }

@@ -1,5 +1,9 @@
 #include "harness/report/text/verdict_words.h"
 
+#include <algorithm>
+
+#include "checker/pipeline/check_kind.h"
+
 namespace ordeal::harness {
 namespace {
 
@@ -37,6 +41,13 @@ std::string verdict_meaning(Verdict verdict) {
 }
 
 std::string verdict_meaning(Verdict verdict, const std::vector<checker::Finding>& findings) {
+  const auto is_decisive = [&](const checker::Finding& finding) { return finding.verdict == verdict; };
+  if (verdict >= Verdict::unavailable && std::ranges::count_if(findings, is_decisive) == 1 &&
+      checker::check_kind(std::ranges::find_if(findings, is_decisive)->check) == checker::CheckKind::commands) {
+    return verdict == Verdict::invalid
+               ? "A test command reported a failure."
+               : "A test command could not complete. The cause may be in the command or in the target.";
+  }
   std::string incomplete;
   for (const checker::Finding& finding : findings) {
     if (finding.skipped || !finding.not_checked.empty()) incomplete += (incomplete.empty() ? "" : ", ") + finding.check;

@@ -106,7 +106,7 @@ ClusterClients::ClusterClients(const script::Script& script, ClusterSession& ses
       uses_only_leaders_(script.settings.pin == pin_to_leader),
       acknowledged_(workloads::own_checks_of(script.settings.workload), promised_in(script.settings, session.target())),
       largest_value_(std::max<std::uint64_t>(script.settings.value_bytes, 1)) {
-  if (const Plan& plan = script.settings; script.has_load) {
+  if (const Plan& plan = script.settings; script.has_load && !session.target().test) {
     LoadOptions options{.clients = plan.clients,
                         .rate = plan.rate,
                         .bursts = plan.bursts,

@@ -39,6 +39,7 @@ struct Environment {
   std::function<ResourceUsage(const nemesis::Node&)> resources{};
   std::function<void(const std::vector<nemesis::Point>&)> save_points = [](const auto&) {};  // as in points_file.h
   std::function<void()> before_corruption = [] {};                                           // any thread
+  std::function<bool()> faults_are_suspended = [] { return false; };                         // any thread
 };
 
 struct BulkCounts {

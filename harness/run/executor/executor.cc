@@ -211,7 +211,7 @@ void Executor::bind_any(const script::Leader& wanted) {
 // Some servers (Consul's) do not report their state while they wait for a paused peer, and lead all the same. A search
 // blames a cluster only for what its clients would notice, so such a node counts as the leader if it serves.
 std::optional<Observation> Executor::find_unresponsive_leader(const script::Leader& wanted) {
-  if (!script_.is_search()) return std::nullopt;
+  if (!script_.is_search() || target_.test) return std::nullopt;
   for (const nemesis::Node& node : environment_.status.unresponsive(nodes(wanted.except))) {
     if (send({.at = node, .f = "read", .recorded = false}).get().type != checker::EventType::ok) continue;
     Observation observed = bind(wanted, node);

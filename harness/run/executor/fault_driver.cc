@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "harness/record/events/command_event.h"
 #include "harness/record/events/fault_event.h"
 
 namespace ordeal::harness {
@@ -263,6 +264,7 @@ void FaultDriver::fire(Group& group, const SeenEvent& event) {
 }
 
 nemesis::Aim FaultDriver::choose_targets(FaultId id, const std::optional<nemesis::Node>& event_node) const {
+  if (environment_.faults_are_suspended()) return {.why_none = faults_suspended_note};
   const script::Inject step = state(id).step;
   const nemesis::Cluster& cluster = environment_.cluster;
   nemesis::ClusterView view{
@@ -364,6 +366,15 @@ std::optional<std::string> FaultDriver::heal_all(const std::function<bool(const 
     const nemesis::Evidence none{.note = group.watch->describe("before the load ended")};
     for (const FaultId id : group.faults) record(state(id), Phase::skipped, none, std::nullopt);
   }
+  return heal_selected(selects);
+}
+
+void FaultDriver::heal_active() {
+  const std::lock_guard lock(acting_);
+  heal_selected({});
+}
+
+std::optional<std::string> FaultDriver::heal_selected(const std::function<bool(const nemesis::Fault&)>& selects) {
   std::vector<FaultState> faults = active();
   std::ranges::stable_sort(faults, {}, [](const FaultState& fault) { return nemesis::heals_last(fault.step.fault); });
   for (const FaultState& fault : faults) {

@@ -65,6 +65,7 @@ class FaultDriver {
   // Cancels all scheduled faults, heals the selected ones, and waits until their effects are undone. Returns what is
   // still not as before.
   std::optional<std::string> heal_all(const std::function<bool(const nemesis::Fault&)>& selects = {});
+  void heal_active();  // like heal_all(), but the scheduled faults remain
 
   // A step's membership change. No fault changes the node in between, and none undoes the change afterwards.
   void begin_change(const nemesis::Node& node);
@@ -116,6 +117,7 @@ class FaultDriver {
   void inject_together(Group& group, const std::optional<nemesis::Node>& event_node = {});
   void inject_one(FaultId id, const nemesis::Aim& aim, Time start, std::chrono::nanoseconds began);
   void heal_one(FaultId id);
+  std::optional<std::string> heal_selected(const std::function<bool(const nemesis::Fault&)>& selects);
   void record(FaultState fault, Phase phase, nemesis::Evidence evidence, std::optional<std::chrono::nanoseconds> began);
   void store(const FaultState& fault);
   void freeze(const std::function<void(const nemesis::Evidence&)>& work);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/cluster/clients/client.h"
+#include "harness/record/events/command_event.h"
 #include "harness/run/executor/executor.h"
 #include "harness/text/quantities.h"
 #include "nemesis/inject/membership/leadership_transfer.h"
@@ -173,6 +174,7 @@ Observation Executor::observe(const script::SameMembers& among) const {
 }
 
 StepOutcome Executor::execute(const script::TransferLeadership& step) {
+  if (environment_.faults_are_suspended()) return {StepEnd::missed, faults_suspended_note};
   const bool should_fail = step.expect == script::Expect::failed;
   nemesis::LeadershipTransfer::Timeouts timeouts{.response = std::chrono::ceil<std::chrono::milliseconds>(step.within)};
   if (should_fail) timeouts.if_accepted = timeouts.response;

@@ -31,18 +31,20 @@ RecoveryReport await_recovery_of(NodeProcesses& cluster, AskOptions options, con
     if (refuses(cluster, node, refusal_within)) refusing.insert(node);
   }
   std::erase_if(options.endpoints, [&](const Endpoint& endpoint) { return refusing.contains(endpoint.node); });
+  if (options.client.is_disabled) options.endpoints.clear();
   options.has_ended = [&](const nemesis::Node& node) { return cluster.await_exit(node, 0ms).has_value(); };
   RecoveryReport report{.nodes = {}, .next_process = options.first_process};
 
   if (!options.endpoints.empty()) report = await_recovery(options, read, within, recorder);
+  const std::string reason = options.client.is_disabled ? "it serves only test commands" : "it serves no clients";
   for (const nemesis::Node& node : cluster.nodes()) {  // those without clients must at least be ready
-    if (refusing.contains(node) || std::ranges::count(cluster.serving_nodes(), node) > 0) continue;
+    if (refusing.contains(node) || std::ranges::count(options.endpoints, node, &Endpoint::node) > 0) continue;
     const auto why = cluster.why_not_ready(node, std::chrono::ceil<std::chrono::milliseconds>(within));
     report.nodes.push_back({.node = node,
                             .after = {},
                             .attempts = 1,
-                            .last_error = why ? "it serves no clients, and its readiness probe failed: " + *why : "",
-                            .excused = why ? "" : "it serves no clients, and is ready",
+                            .last_error = why ? reason + ", and its readiness probe failed: " + *why : "",
+                            .excused = why ? "" : reason + ", and is ready",
                             .ended = options.has_ended(node)});
   }
   for (NodeRecovery& node : report.nodes) {

@@ -53,9 +53,9 @@ class Builder {
   // Requests a leadership transfer, and accepts any outcome.
   void transfer(const std::string& from, const std::string& to, Duration timeout);
 
- private:
   Heal add_named(char prefix, script::Inject inject);
 
+ private:
   std::vector<script::Step> steps_;
   int last_number_;
 };

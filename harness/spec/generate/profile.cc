@@ -112,7 +112,7 @@ class ProfileChooser {
     if (!needs_minority && one_in(focuses_on({membership_change}) ? 3 : 8)) nodes = one_in(3) ? 1 : 2;
     settings_.nodes = std::clamp(nodes, target_.nodes.least, target_.nodes.most);
     profile_.changes_members =
-        target_.members && (focuses_on({membership_change}) || one_in(profile_.is_storm ? 2 : 4));
+        target_.members && !target_.test && (focuses_on({membership_change}) || one_in(profile_.is_storm ? 2 : 4));
     if (profile_.changes_members) settings_.spares = std::min(2, target_.nodes.most - settings_.nodes);
     const bool shrinks = nodes < 3 || one_in(focuses_on({membership_change}) || profile_.is_storm ? 2 : 4);
     profile_.min_voters = shrinks && target_.nodes.least == 1 ? 1 : 3;
@@ -280,7 +280,7 @@ std::vector<Activity> supported_activities(const Target& target) {
   std::vector all{replication,         election,   catch_up, membership_change, snapshot_save,
                   leadership_transfer, truncation, restart,  snapshot_transfer};
   if (!target.actions.empty() && offers(target, {nemesis::NamedActionSpec{}})) all.push_back(action);
-  if (!target.members) std::erase(all, membership_change);
+  if (!target.members || target.test) std::erase(all, membership_change);
   if (!target.transfer) std::erase(all, leadership_transfer);
   if (!offers(target, {nemesis::KillSpec{}})) std::erase(all, restart);
   return all;

@@ -2,19 +2,40 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "harness/spec/generate/episodes/generator.h"
 
 namespace ordeal::harness::generate {
 namespace {
 
+// Only the test commands send requests. They get a moment wherever the script would have waited for a response.
+script::Script without_requests(script::Script generated) {
+  using namespace script;
+  generated.strict = generated.has_load = false;
+  for (Step& step : std::exchange(generated.steps, {})) {
+    const auto is = [&]<typename... Kinds>(const Kinds*... found) { return ((found != nullptr) || ...); };
+    const Action* action = &step.action;
+    if (is(std::get_if<Invoke>(action), std::get_if<Bulk>(action), awaited<Progress>(step))) {
+      generated.steps.push_back({Await{Elapsed{std::chrono::milliseconds(50)}}});
+    } else if (!is(std::get_if<Send>(action), std::get_if<Receive>(action), std::get_if<SwitchLoad>(action),
+                   std::get_if<CompareState>(action), awaited<ClientsContinue>(step))) {
+      generated.steps.push_back(std::move(step));
+    }
+  }
+  return generated;
+}
+
 script::Script script_with(const Profile& profile, std::uint64_t seed, const Target& target, nemesis::Draw& random) {
   const std::string_view focus = profile.theme != nullptr ? profile.theme->name : name_of(profile.focus);
-  return {.settings = profile.settings,
-          .description =
-              fmt::format("Generated {} focused on {}; seed {}", profile.is_storm ? "storm" : "scenario", focus, seed),
-          .has_load = true,
-          .exploratory = true,
-          .steps = Generator(profile, target, random).generate()};
+  script::Script generated{.settings = profile.settings,
+                           .description = fmt::format("Generated {} focused on {}; seed {}",
+                                                      profile.is_storm ? "storm" : "scenario", focus, seed),
+                           .has_load = true,
+                           .exploratory = true,
+                           .steps = Generator(profile, target, random).generate()};
+  if (target.test) return without_requests(std::move(generated));
+  return generated;
 }
 
 }  // namespace

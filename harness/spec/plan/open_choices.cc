@@ -163,7 +163,7 @@ void draw_swarm(Plan& plan, const Target& target) {
   std::vector<nemesis::FaultSpec> possible =
       nemesis::all_faults({plan.duration, plan.nodes, plan.spares, names_of_programs(target)});
   std::erase_if(possible, [&](const nemesis::FaultSpec& fault) { return !offers(target, fault); });
-  const bool leases = reads_by_leases(plan.workload, target);
+  const bool leases = target.test || reads_by_leases(plan.workload, target);  // test commands may use any mode
   for (nemesis::FaultSpec& fault : possible) {
     auto* clock = std::get_if<nemesis::ClockSpec>(&fault.what);
     // Changing the others would break leases, and the target would not be to blame.

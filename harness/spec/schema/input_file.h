@@ -19,7 +19,8 @@ std::filesystem::path find_named_file(const std::string& name, const std::vector
                                       const std::string& what);
 
 // The names of scenarios that are generated from a seed (harness/spec/generate) instead of read from a file.
-inline constexpr std::string_view random_scenario = "random", varied_scenario = "varied", growth_scenario = "growth";
+inline constexpr std::string_view random_scenario = "random", growth_scenario = "growth";
+inline constexpr std::string_view varied_scenario = "varied";  // runs the generator of `random`
 inline constexpr std::string_view theme_scenario = "theme", storm_scenario = "storm";
 // These generators cycle through their main choices if they get consecutive seeds.
 inline bool is_cycling_scenario(std::string_view name) {

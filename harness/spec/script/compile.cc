@@ -186,6 +186,11 @@ std::string why_step_unsupported(const Step& step, const Target& target) {
   if (const auto* bulk = std::get_if<Bulk>(&step.action)) {
     return why_step_unsupported({Invoke{typical_call(*bulk)}, step.line}, target);
   }
+  const bool needs_clients = std::holds_alternative<SwitchLoad>(step.action) || awaited<ClientsContinue>(step) ||
+                             std::holds_alternative<CompareState>(step.action) ||
+                             std::holds_alternative<ChangeMember>(step.action);
+  if (target.test && needs_clients)
+    return fmt::format("line {}: this step needs ordeal's own clients, but the target file defines `test`", step.line);
   std::string why = missing_key(step, target);
   if (!why.empty()) return fmt::format("the target file defines no {}, which line {} needs", why, step.line);
   if (const auto* inject = std::get_if<Inject>(&step.action)) {

@@ -140,6 +140,8 @@ std::string_view excluded_by(const nemesis::FaultSpec& fault, const Target& targ
     constexpr bool needs_storage = mechanism_of<typename Spec::Fault>() == Mechanism::disks ||
                                    std::is_same_v<Spec, KillSpec> || std::is_same_v<Spec, StopSpec> ||
                                    std::is_same_v<Spec, CrashLoopSpec> || std::is_same_v<Spec, UpgradeSpec>;
+    // Test commands cannot know that a node is no longer required to serve.
+    if (target.test && (std::is_same_v<Spec, MembershipSpec> || std::is_same_v<Spec, CorruptFileSpec>)) return "test";
     if (needs_storage && target.is_volatile) return "storage: memory";
     return std::ranges::count(target.unsupported_faults, Spec::Fault::name) > 0 ? "unsupported.faults" : "";
   };

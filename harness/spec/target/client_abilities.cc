@@ -99,6 +99,7 @@ std::string why_excluded(const workloads::WorkloadSpec& workload, const Target& 
 }
 
 std::string why_not_able(const ClientSpec& client, const std::string& f, const std::string& read_mode) {
+  if (client.is_disabled) return "sends no requests, because the target file defines `test`";
   if ((f == "send" || f == "poll") && client.kind != ClientKind::adapter)
     return "cannot send or poll records: logs need an adapter";
   switch (client.kind) {
@@ -171,6 +172,7 @@ bool runs_natively(const workloads::WorkloadSpec& workload, const ClientSpec& cl
 }
 
 std::string why_unsupported(const workloads::WorkloadSpec& workload, const Target& target, std::uint64_t value_bytes) {
+  if (target.test) return "";  // its commands replace the workload
   if (std::string why = why_excluded(workload, target); !why.empty()) return why;
   if (value_bytes > 0 && target.client.kind == ClientKind::adapter) {
     const std::string why = why_cannot_pad(target.client);

@@ -45,6 +45,7 @@ struct ClientSpec {
   std::shared_ptr<const ClusterAccess> access{};  // only during a run
   bool declares_padding = false;  // an adapter does so in its handshake, any other client with `limits.value-bytes`
   bool pipelining = false;        // the target file declares it, and the protocol allows it
+  bool is_disabled = false;       // test commands replace it, so ordeal sends no operation
   bool operator==(const ClientSpec&) const = default;
 };
 

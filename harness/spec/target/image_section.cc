@@ -39,6 +39,11 @@ void describe_image(Keys& keys, std::string& path, ImageSpec& image) {
 
 }  // namespace
 
+void describe_own_image(Keys& keys, std::optional<OwnImage>& image, std::string_view help) {
+  OwnImage read;
+  if (keys.add_section("image", [&](Keys& inner) { describe_image(inner, read.path, read.spec); }, help)) image = read;
+}
+
 void describe_program(Keys& keys, Target& target) {
   ImageSpec image{.default_arguments = !keys.has("command")};
   const auto describe = [&](Keys& inner) { describe_image(inner, target.binary, image); };

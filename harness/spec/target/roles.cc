@@ -38,6 +38,15 @@ bool is_supervised(const Target& target, const std::string& node) {
   return roles > 1 || (roles == 1 && has_duty(target, node, &Role::restarts_on_exit));
 }
 
+std::vector<OwnImage> own_images(const Target& target) {
+  std::vector<OwnImage> images;
+  for (const Role& role : target.roles) {
+    if (role.image) images.push_back(*role.image);
+  }
+  if (target.test && target.test->image) images.push_back(*target.test->image);
+  return images;
+}
+
 Target target_of_node(Target target, const std::string& node, const std::string& ordeal) {
   if (target.roles.empty()) return target;
   const auto append = [](auto& to, const auto& more) { to.insert(to.end(), more.begin(), more.end()); };
@@ -56,6 +65,10 @@ Target target_of_node(Target target, const std::string& node, const std::string&
     if (role.command.empty())
       append(command, node == role.nodes.front() ? target.words_of_first : target.words_of_others);
     append(target.files, role.files);
+    if (role.image) {
+      target.binary = role.image->path;
+      target.image = role.image->spec;
+    }
     if (!role.endpoint.empty() && role.serves == has_duty(target, node, &Role::serves)) target.endpoint = role.endpoint;
   }
   target.command = command;

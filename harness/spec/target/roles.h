@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/spec/target/image_spec.h"
 #include "harness/spec/target/probe_spec.h"
 #include "nemesis/plan/range.h"
 
@@ -30,6 +31,7 @@ struct Role {
   std::vector<std::string> after{};  // earlier roles
   bool starts_one_at_a_time = false;
   bool restarts_on_exit = false;
+  std::optional<OwnImage> image{};
 
   bool runs_on(const std::string& node) const;
   bool operator==(const Role&) const = default;
@@ -55,6 +57,9 @@ struct ActionSpec {
   std::string role{};  // empty: the group under test
   std::vector<SetupStep> steps{}, undo{};
   std::optional<SetupStep> evidence{};  // captures one value, which the action must change
+  std::optional<SetupStep> points{};    // lists failpoints; each match of `matches` is a value for ${point}
+  std::optional<SetupStep> hit{};       // succeeds once the node has reached the failpoint
+  std::string exits{};                  // a pattern for the line with which the node may crash; empty: it must not
 
   bool operator==(const ActionSpec&) const = default;
 };
@@ -70,7 +75,10 @@ int cluster_size(const Target& target, int without_roles);
 bool has_duty(const Target& target, const std::string& node, bool Role::* duty);
 bool is_supervised(const Target& target, const std::string& node);
 
-// The target with the command, files, environment and endpoint of this node. `ordeal` is the supervisor's executable.
+std::vector<OwnImage> own_images(const Target& target);  // of its roles and test commands
+
+// The target with the image, command, files, environment and endpoint of this node. `ordeal` is the supervisor's
+// executable.
 Target target_of_node(Target target, const std::string& node, const std::string& ordeal);
 
 }  // namespace ordeal::harness

@@ -62,7 +62,16 @@ void describe_placement(Keys& keys, Role& role, const Target& target) {
 void describe_role(Keys& keys, Role& role, Target& target) {
   describe_placement(keys, role, target);
   keys.add("command", role.command, an_argument_list(R"(["${binary}", gateway])"), "Command that starts the role",
-           {.by_default = "the target's, with its knobs", .needed = target.command.empty()});
+           {.by_default = "the target's, with its knobs", .needed = target.command.empty() && !keys.has("image")});
+  describe_own_image(keys, role.image,
+                     "The role's own [image](target.md#container-images); `${binary}` is then its entrypoint");
+  if (role.image) {
+    keys.reject_key_if(target.upgrade.has_value(),
+                       "cannot be combined with upgrade; remove upgrade, or add `upgrade: ~` if it is inherited");
+    role.image->spec.default_arguments = role.command.empty();
+    if (role.command.empty()) role.command = {"${binary}"};
+    if (role.command.front() != "${binary}") role.image->spec.program = role.command.front();
+  }
   if (const Given map = keys.add("environment", map_shape(a_string()), "Additional environment variables"))
     role.environment = read_environment(*map);
   describe_files(keys, role.files);
@@ -143,7 +152,8 @@ void read_roles(const Setting& map, const ValueType<Role>& type, Target& target)
   for (const Role& role : target.roles) {
     if (std::ranges::none_of(role.nodes, [&](const std::string& node) { return is_supervised(target, node); }))
       continue;
-    if (target.image) refuse(map, "a node that runs from an image can have only one role, without on-exit; use count");
+    if (target.image || role.image)
+      refuse(map, "a node that runs from an image can have only one role, without on-exit; use count");
     target.programs[role.name] = {.matches = "", .supervised = true};
   }
 }

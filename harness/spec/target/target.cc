@@ -110,7 +110,7 @@ void describe_client(Keys& keys, ClientSpec& client) {
   const Given kind =
       keys.add("client", client.kind, a_choice("client", kinds),
                "[Client type](#clients): `http`, `resp`, `lines`, `grpc`, `cli`, `adapter`, `etcd-v3` or `raftd`",
-               {.required = true});
+               {.by_default = "required without `test`", .needed = !keys.has("test")});
   const auto add = [&](std::string_view name, auto& member, const auto& type, std::string_view help, const char* hint) {
     const bool is_chosen = kind && kind->node.text == name;
     keys.add(name, member, type, help, {.applies = is_chosen, .hint = hint, .needed = true});
@@ -316,11 +316,12 @@ void describe_target(Keys& keys, Target& target) {
   describe_limits(keys, target);
   describe_topology(keys, target);
   describe_actions(keys, target);
+  describe_test(keys, target);
 }
 
 }  // namespace
 
-std::map<std::string, std::string> read_environment(const Setting& setting) {
+std::map<std::string, std::string> read_environment(const Setting& setting, const Allowed& allowed) {
   std::map<std::string, std::string> environment;
   for (const Entry& entry : entries_of(setting, "specify names and values, such as GOMAXPROCS: \"2\"")) {
     if (entry.key.empty() || entry.key.find('=') != std::string::npos) {
@@ -329,7 +330,7 @@ std::map<std::string, std::string> read_environment(const Setting& setting) {
           fmt::format("invalid environment variable name \"{}\"; use a name such as JAVA_HOME", quotable(entry.key)));
     }
     const Setting value = setting_of(setting, entry);
-    environment[entry.key] = is_the_word(value, "") ? "" : template_of(value, of_node);
+    environment[entry.key] = is_the_word(value, "") ? "" : template_of(value, allowed);
   }
   return environment;
 }

@@ -20,6 +20,7 @@
 #include "harness/spec/target/raft_events_spec.h"
 #include "harness/spec/target/roles.h"
 #include "harness/spec/target/target_variables.h"
+#include "harness/spec/target/test_spec.h"
 #include "nemesis/plan/corruptible_files.h"
 #include "nemesis/plan/schedule.h"
 
@@ -64,17 +65,6 @@ struct Loopback {
   std::map<std::string, std::vector<int>> ports{};  // by name: those of n1, n2, ...; the last step continues
   std::string peer_port{};                          // the name of the port for traffic between nodes; empty: none
   bool operator==(const Loopback&) const = default;
-};
-
-// How nodes run from a container image. The image's path takes the place of the target's binary.
-struct ImageSpec {
-  std::string tag{};                                  // empty: the only image at that path
-  std::string program{};                              // replaces the image's entrypoint, unless it is empty
-  bool default_arguments = false;                     // the target has no command, so the image's CMD applies
-  std::optional<int> user{};                          // nullopt: the image's
-  std::optional<std::vector<std::string>> volumes{};  // directories that are stored in ${data}; nullopt: the image's
-  std::map<std::string, std::string> mounts{};        // paths on this machine, by their paths in the image
-  bool operator==(const ImageSpec&) const = default;
 };
 
 // Another version of the target, or the same one with other settings. Nodes of both must be able to work together.
@@ -204,6 +194,7 @@ struct Target {
   std::optional<GroupsSpec> groups{};
   std::string group{};  // the name of the group under test; empty: there are no roles, or the seed chooses it
   std::map<std::string, ActionSpec> actions{};
+  std::optional<TestSpec> test{};
   bool operator==(const Target&) const = default;
 };
 

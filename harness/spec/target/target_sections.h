@@ -39,7 +39,8 @@ void describe_status(Keys& keys, Target& target);  // after `leader`
 
 void describe_raft_events(Keys& keys, RaftEventsSpec& events);
 
-std::map<std::string, std::string> read_environment(const Setting& setting);
+std::map<std::string, std::string> read_environment(const Setting& setting, const Allowed& allowed = of_node);
+void describe_own_image(Keys& keys, std::optional<OwnImage>& image, std::string_view help);
 void describe_files(Keys& keys, std::vector<NodeFile>& files);
 
 // Groups of top-level keys.
@@ -50,6 +51,7 @@ void describe_ports(Keys& keys, Target& target);         // after `member`; also
 void describe_limits(Keys& keys, Target& target);        // after `client` and the timeouts
 void describe_topology(Keys& keys, Target& target);      // after all keys that roles and groups replace
 void describe_actions(Keys& keys, Target& target);       // after `roles`
+void describe_test(Keys& keys, Target& target);          // after `client` and `calibration`
 
 // For a target that generates no certificates: rejects ${tls.ca}, ${tls.cert} and ${tls.key}.
 void reject_tls_variables(const YamlNode& node);

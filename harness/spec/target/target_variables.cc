@@ -117,7 +117,7 @@ bool is_literal_block(std::string_view inside_braces) {
 }
 
 void check_format(const Setting& setting, std::string_view format) {
-  const std::vector<std::string_view> known{"node", "id", "ip", "host", "index"};
+  const std::vector<std::string_view> known{"node", "id", "ip", "host", "index", "data"};
   const auto check = [&](std::string_view name) {
     if (is_literal_block(name)) {
       check_format(setting, name);
@@ -130,11 +130,16 @@ void check_format(const Setting& setting, std::string_view format) {
   replace_variables(format, "{", check, [] { assert(false && "closing_brace() counts them"); });
 }
 
+std::string data_of(std::string_view node, const NodeVariables& variables) {
+  return std::filesystem::path(variables.data).parent_path().parent_path() / node / "data";
+}
+
 std::string text_for(std::string_view format, const MemberVariables& member, const NodeVariables& variables) {
   const auto value = [&](std::string_view name) -> std::string {
     if (is_literal_block(name)) return "{" + text_for(name, member, variables) + "}";
     if (name.starts_with("port.")) return port_value(name, member.node, variables);
     if (name == "index") return std::to_string(std::stoi(member.id) - 1);
+    if (name == "data") return data_of(member.node, variables);
     assert(name == "node" || name == "host" || name == "id" || name == "ip");
     return name == "id" ? member.id : name == "ip" ? member.ip : member.node;
   };
@@ -212,6 +217,8 @@ std::string substitute(std::string_view text, const NodeVariables& variables, co
     if (name == "id") return std::to_string(variables.id);
     if (name == "ip") return variables.ip;
     if (name == "data") return variables.data;
+    if (name == "scratch") return data_of(commands_directory, variables);
+    if (name == "point") return "point";  // only for validation, since an action replaces it beforehand
     if (name == "node-dir") return std::filesystem::path(variables.data).parent_path();
     if (name == "index") return std::to_string(variables.id - 1);
     if (name == "node-count") return std::to_string(variables.cluster.size());

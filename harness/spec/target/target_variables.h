@@ -22,6 +22,8 @@
 //   ${tls.ca}, ${tls.cert}, ${tls.key}         the paths of the node's generated PEM files
 //   ${captured.NAME}                           a value that a setup step has captured; empty until then
 //   ${port.NAME}                               a loopback port; also after first. and member., and in node lists
+//   ${scratch}, {data}                         the directory of the test commands; in node lists, a node's ${data}
+//   ${point}                                   the failpoint that an action has chosen
 //   ${here}                                    the folder of the file that contains it; replaced when the file is read
 
 #pragma once
@@ -40,6 +42,8 @@
 namespace ordeal::harness {
 
 inline constexpr std::string_view captured_prefix = "captured.";
+// The test commands have a directory beside those of the nodes, with the same layout.
+inline constexpr std::string_view commands_directory = "test";
 
 // The member that a request is about, or any member of the cluster.
 struct MemberVariables {

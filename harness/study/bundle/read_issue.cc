@@ -97,7 +97,11 @@ std::vector<std::string> issue_steps(const RecordedRun& run, const RunDirectory&
     script.has_load = false;
     return {plain_setup(script) + " The failure occurred during the setup, before any fault or test request."};
   }
+  const bool has_commands = run.test.target.target.test.has_value();
+  script.has_load &= !has_commands;
   std::vector<std::string> steps{plain_setup(script)};
+  if (has_commands)
+    steps.emplace_back("Start the test commands of target.yaml. Their verifier runs after the last step.");
   if (has_recorded_steps) {
     add_played_steps(script, folder, until, steps);
   } else {

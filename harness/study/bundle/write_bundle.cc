@@ -140,7 +140,7 @@ bool has_redacted_logs(const RunDirectory& run) {
 void stage_evidence(const RunDirectory& run, const PortableTarget& target, BundleStage& stage,
                     std::vector<std::string>& notes) {
   static const re2::RE2 evidence(
-      R"([\w-]+\.(jsonl?|yaml|log|html|xml|svg|csv)(\.zst)?|nodes/\w+/(std(out|err)\.(log|alarms)|(starts|antithesis-[\d-]+)\.jsonl))");
+      R"([\w-]+\.(jsonl?|yaml|log|html|xml|svg|csv)(\.zst)?|nodes/\w+/(std(out|err)\.(log|alarms)|(starts|sdk|antithesis)[\d-]*\.jsonl))");
   const bool has_safe_logs = !target.captures || has_redacted_logs(run);
   if (!has_safe_logs)
     notes.emplace_back("The logs are not included, because the run did not remove captured secrets from them.");
@@ -208,7 +208,7 @@ void restage_reports(const RunDirectory& staged, const std::string& archive, Bun
   results.repeat_command = "ordeal replay " + shell_word(archive);
   results.frozen.clear();
   HistoryDigest history;
-  for_each_event(staged.history(), [&](const checker::Event& event) { history.observe(event); });
+  for_each_event(staged, [&](const checker::Event& event) { history.observe(event); });
   write_reports(results, history, staged);
   stage.write("report.html", read_file(staged.report()));
 }

@@ -77,7 +77,8 @@ class Ablation {
 
   void test_clients() {
     Script variant = script_;
-    if (target_.leader && variant.has_load && !options_.is_outage) variant.settings.pin = pin_to_leader;
+    if (target_.leader && !target_.test && variant.has_load && !options_.is_outage)
+      variant.settings.pin = pin_to_leader;
     test({.factor = Factor::follower_reads, .description = "requests to followers"}, variant);
 
     variant = script_;

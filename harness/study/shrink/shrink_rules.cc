@@ -59,6 +59,7 @@ bool needs_control(const Results& failure) {
 script::Script as_shrunk_scenario(script::Script script, const Results& failure) {
   script.settings.name = "shrunk-scenario";
   script.description = "The steps that reproduce a recorded failure";
+  script.has_load &= commands_finding(failure) == nullptr;  // so there are no clients to reduce
   if (needs_control(failure)) return script;
   const std::string symptom = symptom_of(failure);
   script.strict &= symptom == outage_symptom || symptom.starts_with("steps/");

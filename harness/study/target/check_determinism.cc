@@ -47,6 +47,8 @@ std::string check_determinism(const TargetCheck& check) {
   const auto note = [&](const RunSpec&, const RunOutcome& outcome) {
     if (!outcome.results) {
       problem = (outcome.end == RunEnd::rejected ? "was not tested: " : "does not work: ") + outcome.reason;
+    } else if (const checker::Finding* commands = commands_finding(*outcome.results)) {
+      if (commands->verdict != checker::Verdict::valid) problem = "was not tested: " + commands->summary;
     } else if (all_operations(*outcome.results).ok == 0) {
       problem = "was not tested: no operation succeeded; see " + as_typed(first.report());
     }

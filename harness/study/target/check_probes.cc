@@ -109,7 +109,9 @@ TargetTestResult check_action(const Target& target, NodeProcesses& cluster, cons
       role.empty() ? nemesis::GroupView{cluster.members(), cluster.leader()} : cluster.groups().at(role);
   const nemesis::Node node = group.leader.value_or(group.members.front());
   TargetControl control(target, cluster);
-  const nemesis::Reply done = control.perform(name, node), undone = control.undo(name, node);
+  if (!target.actions.at(name).exits.empty()) return {TestStatus::skipped, "action", name + " would crash a node"};
+  const nemesis::PerformedAction action = control.perform(name, node, /*seed=*/0);
+  const nemesis::Reply done = control.effect_of(action), undone = control.undo(action);
   if (!undone.accepted)
     return {TestStatus::failed, "action", fmt::format("{} at {} was not undone: {}", name, node, undone.said)};
   return {done.accepted ? TestStatus::passed : TestStatus::skipped, "action",

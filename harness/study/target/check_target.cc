@@ -118,14 +118,16 @@ void check_cluster(const TargetCheck& check, const UnavailableMechanisms& unavai
 
   // `ready` may pass before the first election. Without a probe, accepted writes help to infer the leader.
   if (target.leader) report(check_leader_probe(target, cluster));
-  const TracedOutcome service = client.await_service();
-  if (!target.leader && service.ok()) report(check_leader_probe(target, cluster));
+  const std::optional<TracedOutcome> service = target.test ? std::nullopt : std::optional(client.await_service());
+  if (!target.leader && service && service->ok()) report(check_leader_probe(target, cluster));
   if (!target.roles.empty()) report(check_groups(target, cluster));
   report(check_status_probe(target, cluster));
   report(check_member_list(target, cluster));
 
   FaultObservations seen;
-  if (service.ok()) {
+  if (!service) {
+    report({TestStatus::skipped, "operations", "the target defines `test`; use `ordeal run` to try its commands"});
+  } else if (service->ok()) {
     check_operations(target, cluster.serving_nodes(), client, report);
     for (const auto& [name, action] : target.actions) {
       if (check.faults) report(check_action(target, cluster, name));
@@ -136,8 +138,8 @@ void check_cluster(const TargetCheck& check, const UnavailableMechanisms& unavai
   } else {
     report({TestStatus::failed, "first write",
             fmt::format("no node accepted a write within {}; last error: {}", duration_text(client.service_timeout()),
-                        service.error),
-            service.requests, "check `endpoint` and the write request, and look for an election in the nodes' logs"});
+                        service->error),
+            service->requests, "check `endpoint` and the write request, and look for an election in the nodes' logs"});
   }
   check_shutdown(target, cluster, report);
   redact_file(check.folder / "adapter.log");

@@ -131,6 +131,11 @@ std::string explain(const Target& target) {
   text += line("leader",
                target.leader ? leader_text(*target.leader) : "no probe; inferred from traffic, redirects and writes");
   text += line("clients", fmt::format("connect to {}{}", target.endpoint, target.tls.endpoint ? " with TLS" : ""));
+  if (target.test) {
+    for (const TestCommand& command : target.test->commands)
+      text += line(command.name, fmt::to_string(fmt::join(command.arguments, " ")));
+    if (target.test->commands.empty()) text += line("template", target.test->template_directory);
+  }
   text += line("status", status_text(target));
   for (const auto& [reads, promises] : target.promises) {
     text += line("consistency",

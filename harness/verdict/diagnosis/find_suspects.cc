@@ -50,7 +50,9 @@ class Diagnosis {
     }
     for (const std::string& sentence : experiment_sentences(experiments)) lines.push_back("Experiment: " + sentence);
     std::vector<Guess> guesses;
-    if (!results_.broken_rule && !is_elsewhere_) guesses = guess_causes(gather_facts(history, inquiry), experiments);
+    const bool knows_requests = commands_finding(results_) == nullptr;
+    if (!results_.broken_rule && !is_elsewhere_ && knows_requests)
+      guesses = guess_causes(gather_facts(history, inquiry), experiments);
     for (std::size_t rank = 0; rank < guesses.size(); ++rank) {
       if (rank < 2) lines.push_back((rank == 0 ? "Guess: " : "Guess: Or else: ") + cause_text(guesses[rank].cause));
       if (!guesses[rank].observation.empty()) lines.push_back("Observed: " + guesses[rank].observation);

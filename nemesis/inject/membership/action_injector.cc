@@ -4,6 +4,7 @@
 
 #include <future>
 #include <thread>
+#include <tuple>
 
 #include "nemesis/inject/control.h"
 #include "nemesis/inject/findings.h"
@@ -29,18 +30,19 @@ class ActionInjector final : public Injector {
   Evidence inject(std::uint64_t id, const Fault& fault, const Aim& aim) override {
     const std::string name = chosen(std::get<NamedAction>(fault), aim.draw);
     for (const Node& node : aim.nodes)
-      active_[id].push_back(
-          {name, node, std::async(std::launch::async, [this, name, node] { return control_.perform(name, node); })});
+      active_[id].push_back(std::async(std::launch::async, &Control::perform, &control_, name, node, aim.draw));
     return {.note = "started " + name};
   }
 
   Evidence heal(std::uint64_t id) override {
     Findings findings;
-    for (Running& action : take_out(active_, id)) {
-      const Reply reply = action.reply.get();
+    for (std::future<PerformedAction>& running : take_out(active_, id)) {
+      const PerformedAction action = running.get();
+      const Reply reply = control_.effect_of(action);
+      if (!action.point.empty()) findings.count(std::string(failpoint_prefix) + action.point, reply.accepted ? 1 : 0);
       if (reply.accepted) findings.saw_effect();
       findings.note(fmt::format("{} at {}: {}", action.name, action.node, reply.said));
-      to_undo_.emplace(action.name, action.node);
+      to_undo_[{action.name, action.node, action.point}] = action;
     }
     if (const auto left = settle({})) findings.note(*left);
     Evidence evidence = findings.evidence();
@@ -48,14 +50,22 @@ class ActionInjector final : public Injector {
     return evidence;
   }
 
+  // A node may reach a failpoint just before it is disabled, so this continues after the fault has healed.
+  std::chrono::steady_clock::time_point act() override {
+    return control_.restart_crashed() ? std::chrono::steady_clock::now() + std::chrono::milliseconds(50)
+                                      : Injector::act();
+  }
+
   // An undo fails while its node is down, so it is repeated once everything has healed.
   std::optional<std::string> settle(std::chrono::milliseconds within) override {
     for (const auto deadline = std::chrono::steady_clock::now() + within;;
          std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
+      control_.restart_crashed();
       std::optional<std::string> left;
-      std::erase_if(to_undo_, [&](const auto& action) {
-        const Reply reply = control_.undo(action.first, action.second);
-        if (!reply.accepted) left = fmt::format("{} at {} was not undone: {}", action.first, action.second, reply.said);
+      std::erase_if(to_undo_, [&](const auto& entry) {
+        const PerformedAction& action = entry.second;
+        const Reply reply = control_.undo(action);
+        if (!reply.accepted) left = fmt::format("{} at {} was not undone: {}", action.name, action.node, reply.said);
         return reply.accepted;
       });
       if (!left || std::chrono::steady_clock::now() >= deadline) return left;
@@ -63,12 +73,6 @@ class ActionInjector final : public Injector {
   }
 
  private:
-  struct Running {
-    std::string name;
-    Node node;
-    std::future<Reply> reply;
-  };
-
   std::string chosen(const NamedAction& action, std::uint64_t seed) const {
     std::vector<std::string> names;
     for (const auto& [name, role] : control_.actions()) names.push_back(name);
@@ -76,8 +80,8 @@ class ActionInjector final : public Injector {
   }
 
   Control& control_;
-  std::map<std::uint64_t, std::vector<Running>> active_;
-  std::set<std::pair<std::string, Node>> to_undo_;
+  std::map<std::uint64_t, std::vector<std::future<PerformedAction>>> active_;
+  std::map<std::tuple<std::string, Node, std::string>, PerformedAction> to_undo_;
 };
 
 }  // namespace

@@ -216,7 +216,9 @@ void Generator::start_action(const std::string& node) {
   const auto& [action, declared] =
       *std::next(target_.actions.begin(), static_cast<std::ptrdiff_t>(random_.below(target_.actions.size())));
   send(leader_, Op::write, fresh_key());
-  degradations_.push_back(inject(nemesis::NamedAction{{}, action}, declared.role.empty() ? Names{node} : Names()));
+  degradations_.push_back(add_named('f', {.fault = nemesis::NamedAction{{}, action},
+                                          .nodes = declared.role.empty() ? Names{node} : Names(),
+                                          .seed = declared.points ? random_.next_seed() : 0}));
 }
 
 void Generator::run_action() {

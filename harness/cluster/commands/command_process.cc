@@ -1,0 +1,90 @@
+#include "harness/cluster/commands/command_process.h"
+
+#include <fmt/format.h>
+
+#include <csignal>
+#include <system_error>
+
+#include "harness/cluster/nodes/launch.h"
+#include "harness/cluster/nodes/process_table.h"
+#include "harness/record/events/crash_report.h"
+#include "harness/record/events/reason_for_end.h"
+#include "harness/record/redaction/printable.h"
+
+namespace ordeal::harness {
+
+CommandProcess::CommandProcess(CommandSite& site, const TestCommand& command, int number, std::uint64_t seed)
+    : site_(site), state_{command.name, command.kind, CommandEvent::State::started, number} {
+  os::Command line = site.command_line(command, number, seed);
+  line.output = line.errors = output_.write_end.get();
+  ::fcntl(output_.read_end.get(), F_SETFL, O_NONBLOCK);
+  if (!simulator::guest::is_active) {  // the simulator reports the opened files itself
+    listener_.emplace(
+        nemesis::CallListener::Handlers{.observe = [](pid_t, const seccomp_data&) {},
+                                        .before_open = std::bind_front(&CommandSite::before_open, &site)});
+  }
+  const os::Descriptor socket(listener_ ? listener_->release_socket() : -1);
+  try {
+    process_.emplace(launch(line, site.sandbox(), socket.get()));
+  } catch (const std::system_error& error) {
+    state_.state = CommandEvent::State::not_started;
+    state_.status = printable(error.what());
+    if (os::open_file(line.arguments.front()).read_at(0, 2) == "#!" && error.code().value() == ENOENT)
+      state_.status += "; the interpreter in its first line is missing, or the file has Windows line endings";
+  }
+  output_.write_end.close();
+}
+
+bool CommandProcess::poll() {
+  copy_output();
+  if (process_ && os::has_ended(process_->pid())) end(CommandEvent::State::exited);
+  return process_.has_value();
+}
+
+void CommandProcess::end(CommandEvent::State as) {
+  constexpr std::size_t recorded_lines = 20;
+  constexpr int reads_of_largest_pipe = 16;
+  if (!process_) return;
+  state_.state = os::has_ended(process_->pid()) ? CommandEvent::State::exited : as;
+  const std::vector<pid_t> session = live_processes_of(process_->pid(), read_process_table());
+  ::kill(-process_->pid(), SIGKILL);
+  for (const pid_t process : session) ::kill(process, SIGKILL);
+  state_.status = os::describe_status(process_->wait());
+  process_.reset();
+  for (int reads = 0; reads < reads_of_largest_pipe && copy_output();) ++reads;
+  if (!line_.empty()) site_.log(take_line());
+  if (state_.has_succeeded()) return;
+  const NodeExit exit{.node = {}, .status = state_.status, .last_lines = {last_lines_.begin(), last_lines_.end()}};
+  while (last_lines_.size() > recorded_lines) last_lines_.pop_front();
+  state_.last_lines.assign(last_lines_.begin(), last_lines_.end());
+  // A long stack trace has pushed its cause out of the last lines.
+  if (is_crash_exit(exit.status, exit.last_lines) && !is_crash_exit(exit.status, state_.last_lines))
+    state_.last_lines = crash_report(exit).excerpt;
+}
+
+// False: there was none.
+bool CommandProcess::copy_output() {
+  std::array<char, 64 << 10> block{};
+  const ssize_t size = output_.read_end.read_some(block);
+  if (size <= 0) return false;
+  std::string lines;
+  for (const char byte : std::span(block).first(static_cast<std::size_t>(size))) {
+    if (byte == '\n') {
+      lines += take_line();
+    } else if (line_.size() < block.size()) {
+      line_ += byte;
+    }
+  }
+  site_.log(lines);
+  return true;
+}
+
+std::string CommandProcess::take_line() {
+  constexpr std::size_t kept_lines = 1000, longest_line = 4000;
+  if (line_.ends_with('\r')) line_.pop_back();
+  if (!line_.empty()) last_lines_.push_back(printable(line_));
+  if (last_lines_.size() > kept_lines) last_lines_.pop_front();
+  return fmt::format("{} #{} | {}\n", state_.name, state_.number, printable(std::exchange(line_, {}), longest_line));
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,38 @@
+// One invocation of a test command. Its memory is bounded whatever the command prints, and the processes of its session
+// end with it. One thread at a time.
+
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <string>
+
+#include "harness/cluster/commands/command_site.h"
+#include "harness/record/events/command_event.h"
+#include "nemesis/inject/disk/call_listener.h"
+
+namespace ordeal::harness {
+
+class CommandProcess {
+ public:
+  // The site must outlive it. A command that cannot be started ends at once.
+  CommandProcess(CommandSite& site, const TestCommand& command, int number, std::uint64_t seed);
+
+  const CommandEvent& state() const { return state_; }
+  bool poll();                       // copies new output to the log, without blocking; false: the command has ended
+  void end(CommandEvent::State as);  // kills it, unless it has ended by itself
+
+ private:
+  bool copy_output();
+  std::string take_line();
+
+  CommandSite& site_;
+  CommandEvent state_;
+  os::Pipe output_;
+  std::string line_;
+  std::deque<std::string> last_lines_;
+  std::optional<nemesis::CallListener> listener_;
+  std::optional<os::Process> process_;
+};
+
+}  // namespace ordeal::harness

@@ -1,0 +1,106 @@
+#include "harness/cluster/commands/command_site.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <cstdlib>
+
+#include "harness/cluster/builds/container.h"
+#include "harness/record/directory/run_directory.h"
+#include "harness/record/logs/log_limit.h"
+#include "harness/record/logs/log_marks.h"
+#include "harness/record/logs/sdk_assertions.h"
+#include "harness/record/redaction/secrets.h"
+#include "harness/spec/schema/shell_word.h"
+
+namespace ordeal::harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Scripts use this path without quotes, and the run directory may be on a file system without execute permission.
+constexpr const char* stop_faults_program = "/run/ordeal-stop-faults";
+constexpr std::string_view stop_faults_script = R"(#!/bin/sh
+case "$1" in '' | *[!0-9.]*) echo "usage: $0 SECONDS" >&2; exit 2 ;; esac
+request={}/$$
+echo "$1" >"$request" || exit
+while [ -e "$request" ]; do sleep 0.05; done
+)";
+
+}  // namespace
+
+CommandSite::CommandSite(const Target& target, const NodeProcesses& cluster)
+    : variables_(cluster.variables(cluster.nodes().front())) {
+  for (const fs::path& directory : {scratch_, directory_ / "quiet"}) fs::create_directories(directory);
+  log_ = os::open_file(directory_ / standard_output, O_WRONLY | O_CREAT | O_APPEND);
+  write_file(stop_faults_program, fmt::format(stop_faults_script, shell_word(directory_ / "quiet")));
+  fs::permissions(stop_faults_program, fs::perms::owner_all);
+  std::vector<std::string> endpoints;
+  for (const nemesis::Node& node : cluster.serving_nodes()) endpoints.push_back(cluster.endpoint(node));
+  environment_ = {{"ORDEAL_ENDPOINTS", fmt::to_string(fmt::join(endpoints, ","))},
+                  {"ORDEAL_DATA_DIRS", substitute("${nodes:{data}}", variables_)},
+                  {"ORDEAL_SCRATCH", scratch_},
+                  {"ORDEAL_STOP_FILE", directory_ / "stop"},
+                  {"ANTITHESIS_OUTPUT_DIR", directory_},
+                  {"ANTITHESIS_STOP_FAULTS", stop_faults_program},
+                  {"PYTHONUNBUFFERED", "1"}};  // or a command that hangs would show no output
+  for (const auto& [name, value] : target.test->environment) environment_[name] = substitute(value, variables_);
+  if (target.test->image) mount_image(*target.test->image, cluster);
+}
+
+void CommandSite::redact_assertions() const {
+  for (const fs::path& file : sdk_output_files(directory_)) redact_file(file);
+}
+
+void CommandSite::mount_image(const OwnImage& image, const NodeProcesses& cluster) {
+  Target target;
+  target.directory = "${data}";
+  target.image = image.spec;
+  target.image->mounts[stop_faults_program] = stop_faults_program;
+  for (const nemesis::Node& node : cluster.nodes())
+    target.image->mounts[cluster.data_folder(node).parent_path()] = "../" + node;
+  NodeVariables own = variables_;
+  own.data = scratch_;
+  sandbox_.container = std::make_shared<Container>(target, image.path);
+  sandbox_.container->mount(sandbox_, own, /*first=*/true);
+}
+
+os::Command CommandSite::command_line(const TestCommand& command, int number, std::uint64_t seed) const {
+  os::Command line{
+      .arguments = substitute(command.arguments, variables_), .environment = environment_, .directory = scratch_};
+  line.environment["ORDEAL_SEED"] = std::to_string(seed);
+  line.environment["ORDEAL_INVOCATION"] = std::to_string(number);
+  line.environment[sdk_output_variable] = sdk_output_file(directory_, number);
+  return line;
+}
+
+void CommandSite::before_open(const nemesis::OpenedFile& file) {
+  const std::lock_guard lock(mutex_);
+  opened_.before_open(file);
+}
+
+void CommandSite::log(const std::string& lines) {
+  const std::lock_guard lock(mutex_);
+  if (lines.empty() || logged_bytes_ > log_end_bytes) return;
+  logged_bytes_ += lines.size();
+  log_.write_all(logged_bytes_ > log_end_bytes ? fmt::format("{}the rest of the output was dropped\n", harness_mark)
+                                               : lines);
+}
+
+std::map<fs::path, std::chrono::nanoseconds> CommandSite::quiet_requests() const {
+  constexpr double max_seconds = 1e6;
+  std::map<fs::path, std::chrono::nanoseconds> requests;
+  std::error_code was_removed;
+  for (const fs::path& file : fs::directory_iterator(directory_ / "quiet", was_removed)) {
+    const std::string text = os::open_file(file).read_rest();
+    const std::chrono::duration<double> seconds(std::min(max_seconds, std::strtod(text.c_str(), nullptr)));
+    if (text.ends_with('\n')) requests[file] = std::chrono::ceil<std::chrono::nanoseconds>(seconds);
+  }
+  return requests;
+}
+
+void CommandSite::ask_drivers_to_exit() const {
+  write_file(directory_ / "stop", "");
+}
+
+}  // namespace ordeal::harness

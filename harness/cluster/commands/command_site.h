@@ -1,0 +1,52 @@
+// Where the test commands of a run execute: their directory, environment and image. They share the network namespace
+// of the harness, as its clients do. Only inside the sandbox; any thread.
+//
+//   nodes/test/data/                the scratch directory
+//   nodes/test/stdout.log           the output of all commands
+//   nodes/test/antithesis-7.jsonl   the assertions of the seventh invocation; scripts append to sdk.jsonl
+//   nodes/test/quiet/PID            a request of ANTITHESIS_STOP_FAULTS, which waits until this file is removed
+//   nodes/test/stop                 exists once the drivers should exit
+
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <map>
+#include <mutex>
+#include <string>
+
+#include "harness/cluster/nodes/node_processes.h"
+#include "harness/cluster/nodes/opened_files.h"
+
+namespace ordeal::harness {
+
+class CommandSite {
+ public:
+  // The target must define `test`, and the cluster must be set up. Throws ClusterError and std::system_error.
+  CommandSite(const Target& target, const NodeProcesses& cluster);
+
+  os::Command command_line(const TestCommand& command, int number, std::uint64_t seed) const;
+  const SandboxNode& sandbox() const { return sandbox_; }
+  void before_open(const nemesis::OpenedFile& file);
+  void log(const std::string& lines);  // drops what exceeds 32 MiB
+
+  // The caller grants a request by removing its file.
+  std::map<std::filesystem::path, std::chrono::nanoseconds> quiet_requests() const;
+  void ask_drivers_to_exit() const;
+  void redact_assertions() const;  // once all commands have ended
+
+ private:
+  void mount_image(const OwnImage& image, const NodeProcesses& cluster);
+
+  const NodeVariables variables_;
+  const std::filesystem::path scratch_ = substitute("${scratch}", variables_), directory_ = scratch_.parent_path();
+  std::map<std::string, std::string> environment_;
+  SandboxNode sandbox_{
+      .name = std::string(commands_directory), .address = Network::harness_address(), .hosts = "/etc/hosts"};
+  std::mutex mutex_;  // guards everything below
+  OpenedFiles opened_{directory_.parent_path().parent_path()};
+  os::Descriptor log_;
+  std::uint64_t logged_bytes_ = 0;
+};
+
+}  // namespace ordeal::harness

@@ -1,0 +1,156 @@
+#include "harness/verdict/command_check.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <span>
+
+#include "checker/pipeline/check_kind.h"
+#include "harness/record/events/crash_report.h"
+#include "harness/record/events/reason_for_end.h"
+#include "harness/text/quantities.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::Verdict;
+
+struct CommandFailure {
+  Verdict verdict;
+  std::string what, cause{}, hint{};
+};
+
+CommandFailure failure_of_exit(const CommandEvent& command) {
+  static const RE2 missing_code(
+      R"(^(ModuleNotFoundError|ImportError|SyntaxError|IndentationError|TabError)\b|can't open file '|: No module named |)"
+      R"(^\S*sh: (\d+: )?(cannot|Can't) open |^\S+: (line )?\d+: [Ss]yntax error|Cannot find module '|Unable to access jarfile|Could not find or load main class|Can't open perl script|\(LoadError\))");
+  static const RE2 killed("signal (1|2|9|15)|exit status 137"), not_executable("exit status 12[67]");
+  static const RE2 exception(R"(^(Traceback \(most recent|Exception in thread|\s+File ".*", line \d|\s+at .*:\d+))");
+  static const RE2 assertion(R"(Assertion(Failed)?Error|[Aa]ssertion .*failed)");
+  const std::vector<std::string>& lines = command.last_lines;
+  const auto last_match = [&](const RE2& pattern) {
+    const auto line = std::find_if(lines.rbegin(), lines.rend(),
+                                   [&](const std::string& one) { return RE2::PartialMatch(one, pattern); });
+    return line == lines.rend() ? "" : *line;
+  };
+  const std::string last = lines.empty() ? "" : lines.back(), status = " (" + command.status + ")";
+  if (const std::string line = last_match(assertion); !line.empty())
+    return {Verdict::invalid, "failed an assertion", line};
+  if (RE2::FullMatch(command.status, killed))
+    return {Verdict::unknown, "was killed" + status, "",
+            "it may have run out of memory, or computed for longer than `test.within`"};
+  if (const std::string line = last_match(missing_code);
+      !line.empty() || RE2::FullMatch(command.status, not_executable))
+    return {Verdict::unknown, "could not start" + status, line.empty() ? last : line};
+  if (command.status.starts_with("signal") || is_crash_exit(command.status, lines) || !last_match(exception).empty()) {
+    const std::string cause = crash_report({.node = {}, .status = command.status, .last_lines = lines}).cause;
+    return {Verdict::unavailable, "crashed" + status, cause,
+            runs_under_faults(command.kind) ? "a command that runs under faults must tolerate failed requests" : ""};
+  }
+  return {command.kind == CommandKind::first ? Verdict::unavailable : Verdict::invalid, "reported a failure" + status,
+          last};
+}
+
+CommandFailure failure_of_command(const CommandEvent& command, const TestSpec& test) {
+  using enum CommandEvent::State;
+  if (command.has_succeeded() || command.state == stopped) return {Verdict::valid, ""};
+  if (command.state == exited) return failure_of_exit(command);
+  if (command.state == not_started) return {Verdict::unknown, "could not start", command.status};
+  if (command.state != timed_out) return {Verdict::unknown, "was still running when the run ended"};
+  const std::string what = "did not exit within " + duration_text(test.within);
+  if (!runs_under_faults(command.kind)) return {Verdict::unknown, what, "", "raise `test.within` if it needs longer"};
+  return {Verdict::unknown, what + " of healing", "",
+          "let it exit once $ORDEAL_STOP_FILE exists, or raise `test.within`"};
+}
+
+checker::CheckResult result_of_failure(const CommandEvent& command, CommandFailure failure) {
+  constexpr std::size_t shown_lines = 3;
+  checker::CheckResult result{{checker::Finding{check_name(checker::CheckKind::commands), failure.verdict}}};
+  if (failure.verdict == Verdict::unknown && failure.cause.find("No such file") != std::string::npos)
+    failure.hint = "commands run in a scratch directory, so name your files as ${here}/FILE";
+  result.finding.summary = fmt::format("{} {}{}{}{}{}", command.name, failure.what, failure.cause.empty() ? "" : ": ",
+                                       failure.cause, failure.hint.empty() ? "" : "; ", failure.hint);
+  result.anomaly = command.name + " " + (failure.cause.empty() ? failure.what : failure.cause);
+  result.finding.details = {fmt::format("its output is in nodes/test/stdout.log, as #{}", command.number)};
+  for (const std::string& line : std::span(command.last_lines).last(std::min(shown_lines, command.last_lines.size())))
+    result.finding.details.push_back("| " + line);
+  return result;
+}
+
+}  // namespace
+
+void CommandCheck::observe(const checker::Event& event) {
+  const std::optional<CommandEvent> command = command_of(event);
+  if (!command) return;
+  successes_[command->name] += command->has_succeeded() ? 1U : 0U;
+  if (command->state == CommandEvent::State::declared) return;
+  Invocation& invocation = invocations_[command->number];
+  invocation.last = *command;
+  (command->state == CommandEvent::State::started ? invocation.began : invocation.ended) = event.time;
+  monotonic_zero_ = command->monotonic - event.time;
+}
+
+std::vector<CommandCheck::Invocation> CommandCheck::drivers() const {
+  std::vector<Invocation> drivers, others;
+  for (const auto& [number, one] : invocations_) {
+    if (runs_under_faults(one.last.kind)) (is_driver(one.last.kind) ? drivers : others).push_back(one);
+  }
+  return drivers.empty() ? others : drivers;
+}
+
+checker::CheckResult CommandCheck::result(const Context& context) const {
+  checker::CheckResult worst{{finding_without_failure(context)}};
+  for (const auto& [number, one] : invocations_) {
+    const CommandFailure failure = failure_of_command(one.last, context.test);
+    if (failure.verdict > worst.finding.verdict) worst = result_of_failure(one.last, failure);
+  }
+  return worst;
+}
+
+checker::Finding CommandCheck::finding_without_failure(const Context& context) const {
+  const std::vector<Invocation> under_faults = drivers();
+  const auto overlapped = std::ranges::count_if(context.faults, [&](const FaultSpan& fault) {
+    return fault.effect && std::ranges::any_of(under_faults, [&](const Invocation& driver) {
+             return fault.injected < driver.ended && driver.began <= fault.healed.value_or(driver.ended);
+           });
+  });
+  const bool is_verified =
+      context.has_other_verification || std::ranges::any_of(invocations_, [](const auto& entry) {
+        const CommandEvent& command = entry.second.last;
+        return command.has_succeeded() && (is_verifier(command.kind) || command.kind == CommandKind::anytime);
+      });
+  checker::Finding finding{check_name(checker::CheckKind::commands), Verdict::not_exercised};
+  std::vector<std::string> succeeded, others;
+  for (const auto& [name, times] : successes_)
+    (times > 0 ? succeeded : others).push_back(times > 1 ? fmt::format("{} ({} times)", name, times) : name);
+  if (!others.empty())
+    finding.not_checked = {fmt::format("not run, or stopped before the end: {}", fmt::join(others, ", "))};
+  if (context.was_cut_short) {
+    finding.summary = "the run had already failed or was interrupted, so the commands did not finish";
+  } else if (overlapped == 0 && context.needs_fault) {
+    finding.summary =
+        "no driver overlapped an effective fault; use a plan with faults, and let the driver run until "
+        "$ORDEAL_STOP_FILE exists or set `test.repeat`";
+  } else if (!is_verified) {
+    finding.summary = "nothing verified the outcome; add a verifier, a history or SDK assertions";
+  } else {
+    finding.verdict = Verdict::valid;
+    finding.summary = fmt::format("{} succeeded; the drivers overlapped {}", fmt::join(succeeded, ", "),
+                                  counted(static_cast<std::uint64_t>(overlapped), "effective fault"));
+  }
+  return finding;
+}
+
+void CommandCheck::add_coverage(RunCoverage& coverage) const {
+  for (const auto& [command, times] : successes_) {
+    const std::string name = std::string(command_point_prefix) + command;
+    coverage.situations.push_back({.name = name,
+                                   .meaning = name,
+                                   .times = times,
+                                   .why_never = times > 0 ? "" : "it did not run, or did not succeed"});
+  }
+}
+
+}  // namespace ordeal::harness

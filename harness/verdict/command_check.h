@@ -1,0 +1,53 @@
+// The verdict on a run's test commands. Pure; one thread at a time.
+//
+//   invalid         a command exited with a failure status, or failed an assertion of its language
+//   unavailable     a command crashed, or the setup failed
+//   unknown         a command could not start, hung, or was killed
+//   not exercised   no driver overlapped an effective fault, or nothing verified the outcome
+
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "checker/pipeline/check.h"
+#include "harness/record/events/command_event.h"
+#include "harness/record/events/fault_spans.h"
+#include "harness/record/results/results.h"
+
+namespace ordeal::harness {
+
+inline constexpr std::string_view command_point_prefix = "command: ";  // of the coverage point of a command's success
+
+class CommandCheck {
+ public:
+  struct Invocation {
+    CommandEvent last{};
+    std::chrono::nanoseconds began{0}, ended = std::chrono::nanoseconds::max();
+  };
+  struct Context {
+    const TestSpec& test;
+    const std::vector<FaultSpan>& faults;
+    bool needs_fault = true;
+    bool has_other_verification = false;  // a history or SDK assertions
+    bool was_cut_short = false;
+  };
+
+  void observe(const checker::Event& event);
+
+  checker::CheckResult result(const Context& context) const;
+  void add_coverage(RunCoverage& coverage) const;
+  std::vector<Invocation> drivers() const;  // in the order of their starts; without any, the `anytime` commands
+  std::chrono::nanoseconds monotonic_zero() const { return monotonic_zero_; }  // CLOCK_MONOTONIC at time 0
+
+ private:
+  checker::Finding finding_without_failure(const Context& context) const;
+
+  std::map<std::string, std::uint64_t> successes_;  // of each declared command
+  std::map<std::int64_t, Invocation> invocations_;
+  std::chrono::nanoseconds monotonic_zero_{0};
+};
+
+}  // namespace ordeal::harness

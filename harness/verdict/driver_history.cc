@@ -1,0 +1,123 @@
+#include "harness/verdict/driver_history.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checker/formats/history_reader.h"
+#include "checker/formats/json/json_lines.h"
+#include "checker/pipeline/check_file.h"
+#include "harness/record/history/open_bytes.h"
+#include "harness/record/history/open_sink.h"
+#include "harness/record/redaction/printable.h"
+#include "harness/record/redaction/secrets.h"
+#include "harness/spec/target/target_variables.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::Event;
+using checker::Verdict;
+using std::chrono::nanoseconds;
+
+constexpr const char* driver_history_check = "history";
+
+// Converts the timestamps of a driver to the time of the run. Only the reports depend on it.
+struct DriverClock {
+  long double unit = 1, zero = 0;  // in nanoseconds
+
+  long double in_run(nanoseconds time) const { return unit * time.count() - zero; }
+};
+
+// The unit and the clock are those with which all timestamps fall within the run.
+std::optional<DriverClock> recognize_clock(nanoseconds first, nanoseconds last, const Results& run,
+                                           nanoseconds monotonic_zero) {
+  for (const nanoseconds zero : {run.zero_unix, monotonic_zero}) {
+    for (const long double unit : {1e0L, 1e3L, 1e6L, 1e9L}) {
+      const DriverClock clock{unit, static_cast<long double>(zero.count())};
+      if (clock.in_run(first) >= 0 && clock.in_run(last) <= run.ended.count()) return clock;
+    }
+  }
+  return std::nullopt;
+}
+
+DriverClock clock_of_driver(checker::HistoryStream& history, const CommandCheck& commands, const Results& run,
+                            checker::Finding& finding) {
+  nanoseconds first = nanoseconds::max(), last = nanoseconds::min();
+  history.for_all([&](const Event& event) {
+    first = std::min(first, event.time);
+    last = std::max(last, event.time);
+  });
+  if (const auto clock = recognize_clock(first, last, run, commands.monotonic_zero())) return *clock;
+  if (first >= last) return {};
+  finding.details.emplace_back(
+      "the timestamps are neither Unix nor monotonic times, so the report assumes that the history began with the "
+      "load");
+  return {1, static_cast<long double>(first.count()) - run.load_began.count()};
+}
+
+checker::FileRequest driver_history_request(const DriverHistorySpec& spec, const checker::LinearizableOptions& limits) {
+  checker::FileRequest request{.name = spec.path, .model = checker::judge_named(spec.model), .options = limits};
+  for (const std::string& field : spec.fields) request.fields.push_back(checker::parse_field_mapping(field));
+  if (!spec.initial.empty()) request.initial = checker::parse_value(spec.initial);
+  if (!spec.consistency_model.empty()) request.consistency = checker::consistency_named(spec.consistency_model);
+  return request;
+}
+
+void explain_assumptions(const checker::CheckedFile& checked, checker::Finding& finding) {
+  const checker::Assumptions& assumed = checked.parts.front().assumptions;
+  finding.details.push_back(fmt::format("read as {}; model {}, initially {}", checked.history->format(),
+                                        assumed.judge.name, assumed.initial));
+  for (const checker::Omission& omission : checked.history->notes().omissions)
+    finding.not_checked.push_back(printable(to_string(omission)));
+  for (const std::string& warning : checked.history->warnings()) finding.not_checked.push_back(printable(warning));
+  const auto& clients = checked.history->notes().clients;
+  if (const auto client = finding.witness ? clients.find(finding.witness->call.process) : clients.end();
+      client != clients.end())
+    finding.details.push_back(fmt::format("process {} is the client {}", client->first, printable(client->second)));
+}
+
+}  // namespace
+
+checker::CheckResult check_driver_history(const DriverHistorySpec& spec, const RunDirectory& run,
+                                          const CommandCheck& commands, const Results& results,
+                                          const checker::LinearizableOptions& limits, HistoryDigest& digest) try {
+  const auto bytes = open_joined({run.path() / "nodes" / commands_directory / "data" / spec.path});
+  const checker::CheckedFile checked = checker::check_file(driver_history_request(spec, limits), *bytes);
+  checker::CheckResult result = checked.parts.front().result;
+  checker::Finding& finding = result.finding;
+  finding.check = driver_history_check;
+  explain_assumptions(checked, finding);
+  const auto has_succeeded = [](const CommandCheck::Invocation& driver) { return driver.last.has_succeeded(); };
+  if (finding.verdict == Verdict::invalid && !std::ranges::all_of(commands.drivers(), has_succeeded)) {
+    finding.verdict = Verdict::unknown;
+    finding.summary.insert(0, "inconclusive because a driver did not finish, so writes may be missing: ");
+    finding.witness.reset();
+  }
+  if (finding.verdict == Verdict::unknown) return result;  // after a limit, the rest of the history must stay unread
+
+  const auto place = [&, clock = clock_of_driver(*checked.history, commands, results, finding)](Event& event) {
+    event.time = nanoseconds(
+        static_cast<std::int64_t>(std::clamp<long double>(clock.in_run(event.time), 0, results.ended.count())));
+    event.error = redacted(event.error);
+  };
+  if (auto& witness = finding.witness) {
+    place(witness->call);
+    place(witness->completion);
+    std::ranges::for_each(witness->operations, place);
+  }
+  const std::unique_ptr<checker::ByteSink> operations = open_sink(run.operations());
+  checked.history->for_all([&](Event event) {
+    if (event.process == checker::nemesis_process) return;
+    place(event);
+    digest.observe(event);
+    operations->write(checker::write_json_line(event) + "\n");
+  });
+  operations->finish();
+  return result;
+} catch (const std::exception& error) {
+  return {{checker::Finding{driver_history_check, Verdict::unknown,
+                            "cannot check `test.history`: " + printable(error.what(), 1000)}}};
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,19 @@
+// Checks the history that a run's test commands wrote, as `ordeal check FILE` does, and places it beside the faults.
+// One thread at a time.
+
+#pragma once
+
+#include "checker/linearizable.h"
+#include "harness/record/directory/run_directory.h"
+#include "harness/record/events/history_digest.h"
+#include "harness/verdict/command_check.h"
+
+namespace ordeal::harness {
+
+// Adds the operations to `digest`, and writes them to run.operations(). `results` must have the times of the run. A
+// history that is missing or malformed gives the verdict `unknown`.
+checker::CheckResult check_driver_history(const DriverHistorySpec& spec, const RunDirectory& run,
+                                          const CommandCheck& commands, const Results& results,
+                                          const checker::LinearizableOptions& limits, HistoryDigest& digest);
+
+}  // namespace ordeal::harness

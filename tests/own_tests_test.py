@@ -1,0 +1,203 @@
+#!/usr/bin/env python3
+"""Tests test commands and failpoints as their guide describes them: own_tests_test.py ORDEAL [CLASS[.TEST]...]"""
+import json
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from verdict_laws_test import ORDEAL, URL, Project, fault, main, write
+
+UNTIL_STOP = 'while [ ! -e "$ORDEAL_STOP_FILE" ]; do sleep 0.2; done'
+PAUSE = fault("pause", ["n1"], 0.3)
+
+
+def shell(script):
+    return ["sh", "-c", script]
+
+
+def assertion(holds, redirection):
+    line = {"antithesis_assert": {"assert_type": "always", "hit": True, "condition": holds, "message": "sums match"}}
+    return f"(echo '{json.dumps(line)}' {redirection})"
+
+
+class Raftd(Project):
+    def commands(self, **test):
+        keys = {"driver": shell(UNTIL_STOP), "verifier": ["true"], "within": "5s", **test}
+        self.save("target", {"extends": "raftd", "test": {key: value for key, value in keys.items() if value}})
+
+    def template(self, directory="tests", **scripts):
+        (self.root / directory).mkdir(parents=True, exist_ok=True)
+        for name, script in scripts.items():
+            (self.root / directory / name).write_text(f"#!/bin/sh\n{script}\n")
+            (self.root / directory / name).chmod(0o755)
+        self.commands(driver=None, verifier=None, template="${here}/tests")
+
+    def stored(self, name):
+        return (self.root / "store/latest" / name).read_text()
+
+
+class Commands(Raftd):
+    def test_each_way_to_end_has_its_verdict(self):
+        python = [sys.executable, "-IS", "-c"]
+        for keys, code, says in [
+                ({}, 0, "driver, verifier succeeded.*1 effective fault"),
+                ({"verifier": shell("echo 3 rows are missing; exit 1")}, 1, "INVALID A test.*3 rows are missing"),
+                ({"verifier": [*python, "assert 0, 'lost'"]}, 1, "verifier failed an assertion: AssertionError: lost"),
+                ({"verifier": [*python, "{}['row']"]}, 1, "could not complete.*verifier crashed.*KeyError"),
+                ({"driver": shell("echo 'panic: nil map'; seq 99; exit 2")}, 1, "UNAVAILABLE.*driver crashed.*nil map"),
+                ({"driver": shell("kill -SEGV $$")}, 1, "driver crashed"),
+                ({"setup": ["false"]}, 1, "UNAVAILABLE.*setup reported a failure"),
+                ({"verifier": shell("echo waiting; sleep 99")}, 2, r"did not exit within 5 s.*\| waiting"),
+                ({"verifier": shell("while :; do :; done"), "within": "1s"}, 2, "verifier was killed"),
+                ({"driver": ["sleep", "99"]}, 2, "driver did not exit.*ORDEAL_STOP_FILE"),
+                ({"verifier": ["./check"]}, 2, r"verifier could not start.*\$\{here\}"),
+                ({"verifier": ["sh", "check.sh"]}, 2, "verifier could not start"),
+                ({"verifier": [*python, "import driver_library"]}, 2, "could not start.*driver_library"),
+                ({"driver": ["true"]}, 2, "no driver overlapped"),
+                ({"driver": ["sleep", "0.1"], "repeat": "parallel"}, 0, r"driver \(\d+ times\)"),
+                ({"verifier": None}, 2, "nothing verified"),
+                ({"history": "missing.jsonl"}, 2, "cannot check `test.history`"),
+                ({"verifier": shell("echo 'panic: corrupt'; echo WARNING: DATA RACE")}, 0, "")]:
+            with self.subTest(keys):
+                self.commands(**keys)
+                self.simulate(code, self.plan(1, PAUSE), says=says)
+                self.expect(code, "check", "store/latest", says=says)
+
+    def test_a_plan_without_faults_is_inconclusive(self):
+        self.commands()
+        self.simulate(2, self.plan(1), says="no driver overlapped")
+
+    def test_a_later_process_cannot_overwrite_a_failed_assertion(self):
+        for file in '"$ANTITHESIS_SDK_LOCAL_OUTPUT"', '"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"':
+            for holds, code in (True, 0), (False, 1):
+                self.commands(verifier=shell(f"{assertion(holds, '>>' + file)}; {assertion(True, '>' + file)}"))
+                self.simulate(code, self.plan(1, PAUSE), says='a test command failed the assertion "sums match"' * code)
+            self.expect(1, "run", self.plan(1, PAUSE), says="sums match")
+
+    def test_output_is_bounded_text_without_secrets(self):
+        self.commands(environment={"DB_PASSWORD": "hunter-2-secret"}, within="1m", verifier=shell(
+            r'printf "\033[2J $DB_PASSWORD\n"; yes "$(seq -s " " 900)" | head -c 40000000; echo; '
+            'echo "<script>$DB_PASSWORD"; exit 1'))
+        self.simulate(1, self.plan(1, PAUSE), says=r"<script>\*+ ")
+        log = self.stored("nodes/test/stdout.log")
+        self.assertLess(len(log), 33 << 20)
+        self.assertIn(r"\x1b[2J ***", log[:2000])
+        self.assertNotRegex(self.stored("report.html"), r"hunter-2|<script>\*")
+        self.assertNotIn("hunter-2", self.stored("history.jsonl"))
+
+    def test_a_mistake_in_the_file_is_named(self):
+        for keys, says in [({"driver": None}, "driver"), ({"template": "/tests"}, "cannot be combined with template"),
+                           ({"history": "../n1/data"}, "not a path in the scratch directory"),
+                           ({"driver": ["load", "${ip}"]}, "unknown variable")]:
+            self.commands(**keys)
+            self.simulate(254, self.plan(1, PAUSE), says=says)
+
+    def test_a_failure_replays_shrinks_and_travels_in_a_bundle(self):
+        self.template(singleton_driver_wait=UNTIL_STOP,
+                      finally_starts='[ "$(grep -c "ordeal: starting" "${ORDEAL_DATA_DIRS%%,*}/../stderr.log")" = 1 ]')
+        self.simulate(1, self.plan(1, PAUSE, fault("kill", ["n1"], 0.6)))
+        run = str((self.root / "store/latest").resolve())
+        self.expect(1, "replay", run, says="identical")
+        self.expect(0, "shrink", run, "--regression", "--to=small.yaml")
+        self.assertRegex((self.root / "small.yaml").read_text(), r"(?s)^(?!.*pause).*kill")
+        self.expect(0, "report", run, "--bundle", "--to=bug.tar.gz")
+        shutil.rmtree(self.root / "tests")
+        self.expect(1, "replay", "bug.tar.gz")
+
+
+class Templates(Raftd):
+    def test_the_prefixes_decide_what_runs_together(self):
+        self.template(first_a="mkdir ready", first_b="mkdir ready", helper_fail="exit 1",
+                      parallel_driver_a="touch ready/$$ && [ ! -e serial ] && sleep 0.2 && rm ready/$$",
+                      serial_driver_a='mkdir serial && sleep 0.1 && [ -z "$(ls ready)" ] && rmdir serial',
+                      anytime_a="[ -d ready ] && sleep 0.3", finally_a="[ ! -e serial ] && rmdir ready")
+        self.simulate(0, self.plan(3, PAUSE), says=r"anytime_a \(.*finally_a.*parallel_driver_a \(.*serial_driver_a \(")
+
+    def test_an_eventually_command_ends_the_drivers_and_their_children(self):
+        self.template(singleton_driver_a="(while :; do touch alive; sleep 0.1; done) & wait",
+                      eventually_a="rm alive && sleep 0.5 && [ ! -e alive ]")
+        self.simulate(0, self.plan(1, PAUSE))
+
+    def test_a_campaign_tries_every_template_and_verifier(self):
+        self.template("tests/a", singleton_driver_a=UNTIL_STOP, finally_a="true")
+        for script, code, says in ("true", 0, "5 of 5 commands succeeded"), ("false", 1, "b/finally_c"):
+            self.template("tests/b", singleton_driver_b=UNTIL_STOP, finally_b="true", finally_c=script)
+            self.expect(code, *self.campaign(self.plan(1, PAUSE), seeds=list(range(12)), replays=1), says=says)
+
+    def test_a_verifier_without_permission_is_not_ignored(self):
+        self.template(singleton_driver_a=UNTIL_STOP, finally_a="false")
+        (self.root / "tests/finally_a").chmod(0o644)
+        self.simulate(254, self.plan(1, PAUSE), says=r"finally_a.*chmod \+x")
+
+    def test_a_command_can_stop_the_faults_for_a_while(self):
+        is_up = "for i in $(seq 20); do [ $(grep -lsx raftd /proc/*/comm | wc -l) = 3 ] || exit; sleep 0.1; done"
+        kills = [fault("kill", ["n1"], 0.2, 5), fault("kill", ["n2"], 2.5, 1), fault("pause", ["n3"], 7)]
+        for request, code in ("", 1), ("$ANTITHESIS_STOP_FAULTS 3; $ANTITHESIS_STOP_FAULTS 0;", 0):
+            self.commands(driver=shell(f"sleep 0.5; {request} {is_up}; {UNTIL_STOP}"))
+            self.simulate(code, self.plan(8, *kills), says="" if code else "overlapped 2 effective faults")
+
+    def image(self, name, *programs):
+        for program in map(shutil.which, programs):
+            libraries = re.findall(r"/\S+", subprocess.check_output(["ldd", program], text=True))
+            for source, inside in [(program, f"/bin/{Path(program).name}"), *zip(libraries, libraries)]:
+                (self.root / name / inside[1:]).parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy(source, self.root / name / inside[1:])
+        (self.root / name / f"only-in-{name}").touch()
+        return "${here}/" + name
+
+    def test_roles_and_commands_have_their_own_images(self):
+        self.template("client/opt/v1/a", singleton_driver_a=UNTIL_STOP, finally_a=(
+            '$ANTITHESIS_STOP_FAULTS 1 && [ -e /only-in-client ] && cd "${ORDEAL_DATA_DIRS##*,}" && '
+            "[ -e agent-ran ] && ! (: >written)"))
+        agent = {"count": 1, "votes": False, "serves": False, "image": self.image("agent", "sh", "sleep"),
+                 "command": shell(": >${data}/agent-ran; exec sleep 999"),
+                 "ready": {"command": shell("[ -e /only-in-agent ]")}}
+        self.save("target", {
+            "binary": str(Path(ORDEAL).with_name("raftd")), "endpoint": "${ip}:8100",
+            "command": ["${binary}", "--id=1", "--cluster=1=${ip}:7100", "--client-address=${ip}:8100",
+                        "--data=${data}"], "leader": {"http": URL + "status", "field": "role", "equals": "leader"},
+            "roles": {"store": {"count": 1}, "agent": agent},
+            "test": {"image": self.image("client", "sh", "sleep"), "template": "/opt/v1"}})
+        self.simulate(0, self.plan(1, fault("kill", ["n2"], 0.3)))
+
+
+class Store(Project):
+    def test_ordeal_sends_no_operation(self):
+        self.build("rejects-clients")
+        self.target(calibration=None, test={"driver": shell(UNTIL_STOP), "verifier": ["true"]})
+        self.expect(0, "targets", "check", "./target.yaml", "--without-faults")
+        self.expect(0, *self.campaign("storm", "random", "theme", self.plan(1, PAUSE)))
+        self.simulate(2, self.scenario(write(1)), says="defines `test`")
+
+    def test_a_history_gets_a_witness_on_the_clock_of_the_run(self):
+        self.target(test={"driver": ["${here}/launch", "drive"], "history": "history.jsonl"})
+        for trait, code in (None, 0), ("stale", 1):
+            self.build(trait)
+            self.simulate(code, self.plan(1, PAUSE), says="invalid history.*Relevant operations" * code)
+        run = self.root / "store/latest"
+        events = [json.loads(line) for line in (run / "history.jsonl").read_text().splitlines()]
+        start, end = [event["time"] for event in events if event["f"] == "command" and event["value"]["number"]]
+        times = [json.loads(line)["time"] for line in (run / "operations.jsonl").read_text().splitlines()]
+        self.assertTrue(start < times[0] < times[-1] < end)
+
+    def failpoints(self, **keys):
+        action = {"points": {"http": URL + "points", "matches": "([^,]+),"}, "do": [{"http": URL + "enable/${point}"}],
+                  "undo": [{"http": URL + "disable/${point}"}], **keys}
+        self.target(actions={"crash": action}, **{"log-alarms": ["panic"]})
+        return self.plan(8, *[fault("action", ["n1"], second, 0.5) for second in range(1, 7)])
+
+    def test_a_failpoint_excuses_only_its_own_crash(self):
+        for traits, code in ([], 0), (["fails-twice"], 1), (["aborts"], 1):
+            self.build("crashes-at-failpoint", *traits)
+            self.expect(code, *self.campaign(self.failpoints(exits="failpoint ${point}"), replays=1),
+                        says="" if code else "Failpoints: 1 of 2 enabled points hit")
+
+    def test_a_failpoint_that_is_never_hit_has_no_effect(self):
+        for pattern, code in ("^[1-9]", 0), ("^never", 2):
+            self.simulate(code, self.failpoints(hit={"http": URL + "hits/${point}", "matches": pattern}))
+
+
+if __name__ == "__main__":
+    main()
