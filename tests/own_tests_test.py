@@ -41,6 +41,7 @@ class Raftd(Project):
 class Commands(Raftd):
     def test_each_way_to_end_has_its_verdict(self):
         python = [sys.executable, "-IS", "-c"]
+        (self.root / "windows.sh").write_bytes(b"exit 0\r\n")
         for keys, code, says in [
                 ({}, 0, "driver, verifier succeeded.*1 effective fault"),
                 ({"verifier": shell("echo 3 rows are missing; exit 1")}, 1, "INVALID A test.*3 rows are missing"),
@@ -48,6 +49,9 @@ class Commands(Raftd):
                 ({"verifier": [*python, "{}['row']"]}, 1, "could not complete.*verifier crashed.*KeyError"),
                 ({"driver": shell("echo 'panic: nil map'; seq 99; exit 2")}, 1, "UNAVAILABLE.*driver crashed.*nil map"),
                 ({"driver": shell("kill -SEGV $$")}, 1, "driver crashed"),
+                ({"verifier": shell("echo ImportError: x; echo '  at 10.77.0.1:8100'; false")}, 1, "INVALID"),
+                ({"verifier": shell(assertion(False, "| tr , '\\n' >>../sdk.jsonl"))}, 2, "malformed assertion"),
+                ({"verifier": ["sh", "${here}/windows.sh"]}, 2, "Windows line endings"),
                 ({"setup": ["false"]}, 1, "UNAVAILABLE.*setup reported a failure"),
                 ({"verifier": shell("echo waiting; sleep 99")}, 2, r"did not exit within 5 s.*\| waiting"),
                 ({"verifier": shell("while :; do :; done"), "within": "1s"}, 2, "verifier was killed"),
@@ -86,6 +90,17 @@ class Commands(Raftd):
         self.assertIn(r"\x1b[2J ***", log[:2000])
         self.assertNotRegex(self.stored("report.html"), r"hunter-2|<script>\*")
         self.assertNotIn("hunter-2", self.stored("history.jsonl"))
+
+    def test_a_witness_shows_no_secret(self):
+        lines = [json.dumps({"process": 0, "type": kind, "f": f, "value": value})
+                 for f, value in (("write", "a"), ("read", "hunter-2-secret")) for kind in ("invoke", "ok")]
+        (self.root / "history.jsonl").write_text("\n".join(lines))
+        self.commands(environment={"DB_PASSWORD": "hunter-2-secret"}, history="history.jsonl",
+                      setup=["cp", "${here}/history.jsonl", "."])
+        self.simulate(1, self.plan(1, PAUSE), says="^(?!.*hunter)")
+        self.expect(1, "check", "store/latest")
+        for name in "report.html", "results.json", "operations.jsonl":
+            self.assertNotIn("hunter", self.stored(name))
 
     def test_a_mistake_in_the_file_is_named(self):
         for keys, says in [({"driver": None}, "driver"), ({"template": "/tests"}, "cannot be combined with template"),
@@ -126,10 +141,14 @@ class Templates(Raftd):
             self.template("tests/b", singleton_driver_b=UNTIL_STOP, finally_b="true", finally_c=script)
             self.expect(code, *self.campaign(self.plan(1, PAUSE), seeds=list(range(12)), replays=1), says=says)
 
-    def test_a_verifier_without_permission_is_not_ignored(self):
+    def test_a_verifier_without_permission_or_with_a_misspelled_prefix_is_not_ignored(self):
         self.template(singleton_driver_a=UNTIL_STOP, finally_a="false")
         (self.root / "tests/finally_a").chmod(0o644)
         self.simulate(254, self.plan(1, PAUSE), says=r"finally_a.*chmod \+x")
+        self.template(finally_a="true", **{"finally_a.bak": "false"})
+        self.simulate(0, self.plan(1, PAUSE), says="valid commands")
+        self.template(**{"finally-b.sh": "false"})
+        self.simulate(254, self.plan(1, PAUSE), says="finally-b.sh.*prefix finally_")
 
     def test_a_command_can_stop_the_faults_for_a_while(self):
         is_up = "for i in $(seq 20); do [ $(grep -lsx raftd /proc/*/comm | wc -l) = 3 ] || exit; sleep 0.1; done"
@@ -189,10 +208,15 @@ class Store(Project):
         return self.plan(8, *[fault("action", ["n1"], second, 0.5) for second in range(1, 7)])
 
     def test_a_failpoint_excuses_only_its_own_crash(self):
-        for traits, code in ([], 0), (["fails-twice"], 1), (["aborts"], 1):
+        for traits, code in ([], 0), (["fails-twice"], 1), (["fails-later"], 1), (["aborts"], 1):
             self.build("crashes-at-failpoint", *traits)
             self.expect(code, *self.campaign(self.failpoints(exits="failpoint ${point}"), replays=1),
                         says="" if code else "Failpoints: 1 of 2 enabled points hit")
+
+    def test_an_undo_does_not_prolong_a_pause(self):
+        self.failpoints(hit={"http": URL + "hits/${point}", "matches": "1"})
+        self.simulate(2, self.plan(3, fault("action", ["n2"], 0.2, 0.5), fault("pause", ["n2"], 0.5, 0.5)),
+                      says=r" 1\.\d+ s healed #2 pause")
 
     def test_a_failpoint_that_is_never_hit_has_no_effect(self):
         for pattern, code in ("^[1-9]", 0), ("^never", 2):

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "harness/spec/plan/plan.h"
 #include "harness/spec/schema/aliases.h"
@@ -10,6 +11,7 @@
 #include "harness/spec/schema/keys.h"
 #include "harness/spec/schema/path_setting.h"
 #include "harness/spec/schema/suggestion.h"
+#include "harness/spec/schema/units.h"
 #include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
@@ -30,6 +32,13 @@ fs::path file_of(const Setting& setting, const fs::path& folder, const char* nou
   const std::vector<std::string> known = yaml_files(folder);
   refuse(setting, fmt::format("{} is not a {} in {}; {}", described(setting), noun, folder.string(),
                               suggestion(name, {known.begin(), known.end()})));
+}
+
+double share_of(const Setting& setting) {
+  const std::optional<double> share = parse_decimal<double>(text_of(setting));
+  if (!share || !std::isfinite(*share))
+    refuse(setting, fmt::format("{} is not a number, such as 30", described(setting)));
+  return *share;
 }
 
 // All scenarios together come as often as a single plan with that weight, and each of them at most so many times.
@@ -100,7 +109,7 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, std::vector<Campai
   keys.add("times", plan.times, an_integer(1, 1'000'000),
            "Maximum number of runs per build. With `all` or `each-fault`, the limit applies to each scenario or fault",
            {.by_default = "unlimited"});
-  keys.add("share", plan.share, a_number(),
+  keys.add("share", plan.share, a_number().read_by(share_of),
            "This entry's [share of the CPU time](#shares), relative to the other entries that have one",
            {.by_default = "none"});
   keys.reject_key_if(plan.share <= 0, "must be greater than 0; remove the entry to disable it");

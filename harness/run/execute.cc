@@ -114,7 +114,6 @@ class SandboxedRun {
     const auto continues = [this] { return supervise() == RunState::running; };
     session_.await_readiness();
     CommandLoad& commands = commands_.emplace(session_, *plan_.seed);
-    enter("setup command");
     commands.set_up(continues);
     const bool steps_hold = execute();
     enter("recovery");
@@ -124,7 +123,7 @@ class SandboxedRun {
     commands.await_drivers(can_finish);
     session_.recorder().record(stage_event(stage::load_ended));
     if (!commands.has_failed() && can_finish()) await_calm();
-    enter("verifier");
+    enter("verifying");
     commands.verify(can_finish);
     if (!steps_hold || commands.has_failed() || !can_finish()) session_.recorder().record(stage_event(stage::failed));
   }

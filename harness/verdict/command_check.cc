@@ -24,10 +24,13 @@ struct CommandFailure {
 
 CommandFailure failure_of_exit(const CommandEvent& command) {
   static const RE2 missing_code(
-      R"(^(ModuleNotFoundError|ImportError|SyntaxError|IndentationError|TabError)\b|can't open file '|: No module named |)"
-      R"(^\S*sh: (\d+: )?(cannot|Can't) open |^\S+: (line )?\d+: [Ss]yntax error|Cannot find module '|Unable to access jarfile|Could not find or load main class|Can't open perl script|\(LoadError\))");
+      R"(^(ModuleNotFound|Import|Syntax|Indentation|Tab)Error\b|can't open file '|: No module named |)"
+      R"(^\S*sh: (\d+: )?(cannot|Can't) open |Unable to access jarfile|Can't open perl script)");
+  static const RE2 missing_code_before_end(R"(^\S+: (line )?\d+: [Ss]yntax error|^Error: Cannot find module '|)"
+                                           R"(^Error: Could not find or load main class|\(LoadError\)$)");
   static const RE2 killed("signal (1|2|9|15)|exit status 137"), not_executable("exit status 12[67]");
-  static const RE2 exception(R"(^(Traceback \(most recent|Exception in thread|\s+File ".*", line \d|\s+at .*:\d+))");
+  static const RE2 exception(
+      R"(^(Traceback \(most recent|Exception in thread|\s+File ".*", line \d|\s+at .*\.[a-z]+:\d+(:\d+|\))))");
   static const RE2 assertion(R"(Assertion(Failed)?Error|[Aa]ssertion .*failed)");
   const std::vector<std::string>& lines = command.last_lines;
   const auto last_match = [&](const RE2& pattern) {
@@ -40,9 +43,9 @@ CommandFailure failure_of_exit(const CommandEvent& command) {
     return {Verdict::invalid, "failed an assertion", line};
   if (RE2::FullMatch(command.status, killed))
     return {Verdict::unknown, "was killed" + status, "",
-            "it may have run out of memory, or computed for longer than `test.within`"};
-  if (const std::string line = last_match(missing_code);
-      !line.empty() || RE2::FullMatch(command.status, not_executable))
+            "look for a `kill 0`, a lack of memory, or a computation beyond `test.within`"};
+  if (const std::string line = last_match(missing_code_before_end);
+      !line.empty() || RE2::PartialMatch(last, missing_code) || RE2::FullMatch(command.status, not_executable))
     return {Verdict::unknown, "could not start" + status, line.empty() ? last : line};
   if (command.status.starts_with("signal") || is_crash_exit(command.status, lines) || !last_match(exception).empty()) {
     const std::string cause = crash_report({.node = {}, .status = command.status, .last_lines = lines}).cause;

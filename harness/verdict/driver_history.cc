@@ -77,17 +77,48 @@ void explain_assumptions(const checker::CheckedFile& checked, checker::Finding& 
     finding.details.push_back(fmt::format("process {} is the client {}", client->first, printable(client->second)));
 }
 
+checker::Value redacted_value(const checker::Value& value) {
+  checker::Value::Variant copy = value.variant();
+  if (auto* text = std::get_if<std::string>(&copy)) return redacted(*text);
+  if (auto* list = std::get_if<checker::List>(&copy)) {
+    for (checker::Value& item : *list) item = redacted_value(item);
+    return *list;
+  }
+  auto* map = std::get_if<checker::Map>(&copy);
+  if (map == nullptr) return value;
+  for (auto& [name, field] : *map) field = redacted_value(field);
+  return *map;
+}
+
+// The check itself needs the true values, since different secrets can have the same mask.
+void redact_sentences(checker::Finding& finding) {
+  const auto redact = [](auto&... texts) { ((texts = redacted(texts)), ...); };
+  redact(finding.summary);
+  std::ranges::for_each(finding.details, redact);
+  if (!finding.witness) return;
+  checker::Witness& witness = *finding.witness;
+  redact(witness.explanation, witness.begins);
+  std::ranges::for_each(witness.last_states, redact);
+  std::ranges::for_each(witness.cycle, redact);
+  for (checker::LastState& state : witness.states) redact(state.state, state.pending, state.why_not);
+  if (witness.key) redact(*witness.key);
+  if (witness.blocks) redact(witness.blocks->one, witness.blocks->other, witness.blocks->sentence);
+}
+
 }  // namespace
 
 checker::CheckResult check_driver_history(const DriverHistorySpec& spec, const RunDirectory& run,
                                           const CommandCheck& commands, const Results& results,
                                           const checker::LinearizableOptions& limits, HistoryDigest& digest) try {
+  // Unlike the logs, this file is not redacted on disk, and a later `ordeal check` does not know the secrets yet.
+  add_credentials(credentials_of_document(parse_document(read_file(run.target()), run.target())));
   const auto bytes = open_joined({run.path() / "nodes" / commands_directory / "data" / spec.path});
   const checker::CheckedFile checked = checker::check_file(driver_history_request(spec, limits), *bytes);
   checker::CheckResult result = checked.parts.front().result;
   checker::Finding& finding = result.finding;
   finding.check = driver_history_check;
   explain_assumptions(checked, finding);
+  redact_sentences(finding);
   const auto has_succeeded = [](const CommandCheck::Invocation& driver) { return driver.last.has_succeeded(); };
   if (finding.verdict == Verdict::invalid && !std::ranges::all_of(commands.drivers(), has_succeeded)) {
     finding.verdict = Verdict::unknown;
@@ -100,6 +131,8 @@ checker::CheckResult check_driver_history(const DriverHistorySpec& spec, const R
     event.time = nanoseconds(
         static_cast<std::int64_t>(std::clamp<long double>(clock.in_run(event.time), 0, results.ended.count())));
     event.error = redacted(event.error);
+    event.value = redacted_value(event.value);
+    if (event.key) event.key = redacted(*event.key);
   };
   if (auto& witness = finding.witness) {
     place(witness->call);

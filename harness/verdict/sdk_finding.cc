@@ -24,6 +24,12 @@ std::optional<checker::CheckResult> check_sdk_assertions(const SdkAssertions& as
     finding.summary =
         assertions.unread.front() + " was not read to its end: the limits are 1 GiB per run and 16 MiB per line";
   }
+  if (!assertions.unreadable_failure.empty()) {
+    finding.verdict = checker::Verdict::unknown;
+    finding.summary = assertions.unreadable_failure +
+                      " is a malformed assertion, which may have failed; write one JSON object per line, with "
+                      "`assert_type`, `hit` and `condition`";
+  }
   for (const FailedSdkAssertion& failure : assertions.failures) {
     const std::string sentence =
         fmt::format("{} {} \"{}\"{}", failure.node == commands_directory ? "a test command" : failure.node,

@@ -94,6 +94,7 @@ class Node:
         self.failpoints[point] += 1
         if "crashes-at-failpoint" in TRAITS:
             os.write(2, f"panic: failpoint {point}\n".encode() + b"fatal error: bug\n" * ("fails-twice" in TRAITS))
+            os.write(2, b"ERROR hash mismatch\n" * ("fails-later" in TRAITS))
             os._exit(2)
 
     def control(self, verb, point):

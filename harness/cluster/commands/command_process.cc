@@ -24,6 +24,12 @@ CommandProcess::CommandProcess(CommandSite& site, const TestCommand& command, in
                                         .before_open = std::bind_front(&CommandSite::before_open, &site)});
   }
   const os::Descriptor socket(listener_ ? listener_->release_socket() : -1);
+  if (line.arguments.size() > 1 && line.arguments[0].ends_with("sh") &&
+      os::open_file(line.arguments[1]).read_at(0, 4096).find("\r\n") != std::string::npos) {
+    state_.state = CommandEvent::State::not_started;
+    state_.status = printable(line.arguments[1]) + " has Windows line endings, which a shell misreads";
+    return;
+  }
   try {
     process_.emplace(launch(line, site.sandbox(), socket.get()));
   } catch (const std::system_error& error) {

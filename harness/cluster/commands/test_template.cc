@@ -1,6 +1,7 @@
 #include "harness/cluster/commands/test_template.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 #include <boost/algorithm/string/replace.hpp>
 
 #include <algorithm>
@@ -31,10 +32,11 @@ std::set<fs::path> template_entries(const fs::path& root, const fs::path& direct
 
 // Sources and editors' backups may lie beside the commands. A program that has lost its permission must not be ignored.
 bool is_test_program(const fs::path& file) {
-  if (file.native().ends_with('~') || fs::is_directory(file)) return false;
+  static const RE2 backup(R"((~|\.(bak|old|orig|rej|save))$)"), script(R"((\.(sh|bash|py|m?js|rb|pl))?)");
+  if (RE2::PartialMatch(file.native(), backup) || fs::is_directory(file)) return false;
   if (fs::is_symlink(file) || ::access(file.c_str(), X_OK) == 0) return true;
   const std::string head = fs::is_regular_file(file) ? os::open_file(file).read_at(0, 4) : "";
-  if (head.starts_with("#!") || head == "\177ELF" || file.extension() == ".sh" || file.extension() == ".py")
+  if (head.starts_with("#!") || head == "\177ELF" || RE2::FullMatch(file.extension().native(), script))
     reject_template(file, "the file is not executable; run chmod +x, or give it the prefix helper_");
   return false;
 }
@@ -42,10 +44,14 @@ bool is_test_program(const fs::path& file) {
 TestTemplate read_template(const fs::path& root, const fs::path& directory, const fs::path& name) {
   TestTemplate commands;
   for (const fs::path& file : template_entries(root, directory)) {
-    const auto kind = std::ranges::find_if(command_kind_names, [&](std::string_view prefix) {
-      return file.filename().native().starts_with(std::string(prefix) + "_");
-    });
+    const std::string typed = file.filename();
+    std::string normalized = typed + "_";
+    std::ranges::replace_if(normalized, [](char c) { return c == '-' || c == '.'; }, '_');
+    const auto kind = std::ranges::find_if(
+        command_kind_names, [&](std::string_view prefix) { return normalized.starts_with(std::string(prefix) + "_"); });
     if (kind == command_kind_names.end() || !is_test_program(file)) continue;
+    if (!typed.starts_with(std::string(*kind) + "_"))
+      reject_template(file, fmt::format("this program would never run; give it the prefix {}_ or helper_", *kind));
     commands.push_back({static_cast<CommandKind>(kind - command_kind_names.begin()),
                         printable((name / file.filename()).native()),
                         {boost::replace_all_copy((directory / file.filename()).string(), "$", "${$}")}});

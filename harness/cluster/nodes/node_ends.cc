@@ -70,7 +70,7 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
     // Stopping is the right response to a failed write, and abort() is how C and C++ programs panic. There is no time
     // limit, because a crash handler or a core dump can take seconds.
     exit.expected |= WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGABRT && node.may_abort;
-    if (!exit.expected && (WIFEXITED(wait_status) || WTERMSIG(wait_status) == SIGABRT))
+    if (!exit.expected && (!os::is_crash(wait_status) || WTERMSIG(wait_status) == SIGABRT))
       expected_crashes = node.expected_crashes;
   }
   constexpr std::size_t longest_stack = 200;

@@ -9,6 +9,7 @@
 #include "harness/cluster/probes/target_control.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/text/json_field.h"
+#include "nemesis/inject/process/process_state.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::harness {
@@ -26,6 +27,11 @@ SetupStep with_point(SetupStep step, const std::string& point) {
 
 std::string crash_pattern(const ActionSpec& declared, const std::string& point) {
   return boost::replace_all_copy(declared.exits, "${point}", RE2::QuoteMeta(point));
+}
+
+// No other fault heals while a request waits, so one to a paused node could only time out.
+bool is_paused(const NodeProcesses& nodes, const nemesis::Node& node) {
+  return std::ranges::count(nodes.processes(node), nemesis::ProcessState::stopped, nemesis::state_of) > 0;
 }
 
 }  // namespace
@@ -111,6 +117,7 @@ nemesis::Reply TargetControl::effect_of(const nemesis::PerformedAction& action) 
       return {.accepted = true, .said = "the node crashed as expected: " + exit.last_lines.front()};
   }
   if (!action.reply.accepted) return action.reply;
+  if (is_paused(nodes_, action.node)) return {.said = "the node is paused, so a hit is unknown"};
   const bool was_hit = declared.hit && run_steps({*declared.hit}, action).accepted;
   return {.accepted = was_hit,
           .said = fmt::format("{} was {}hit", declared.points ? action.point : "the failpoint", was_hit ? "" : "not ")};
@@ -119,6 +126,7 @@ nemesis::Reply TargetControl::effect_of(const nemesis::PerformedAction& action) 
 nemesis::Reply TargetControl::undo(const nemesis::PerformedAction& action) {
   const ActionSpec& declared = target_.actions.at(action.name);
   if (declared.points && action.point.empty()) return {.accepted = true};
+  if (declared.points && is_paused(nodes_, action.node)) return {.said = "the node is paused"};
   std::vector<SetupStep> steps = declared.undo;
   // Such a step is skipped if it uses a value that an interrupted action did not capture.
   for (SetupStep& step : steps) step.when = SetupStep::When::each_start;

@@ -74,10 +74,14 @@ bool is_crash_exit(const std::string& status, const std::vector<std::string>& la
 }
 
 std::optional<std::string> final_crash_line(const std::vector<std::string>& lines, const std::string& pattern) {
+  static const RE2 of_stack(R"(^($|\s|goroutine |created by |\S+\(.*\)$))");
+  constexpr int max_ordinary_lines = 10;  // other threads may log until the process ends
+  int ordinary_lines = 0;
   for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
     if (RE2::PartialMatch(*line, compiled_pattern(pattern))) return *line;
-    const bool is_of_stack = line->starts_with(' ') || line->starts_with('\t');
-    if (!is_of_stack && (last_with({*line}, announcements) || last_with({*line}, runtime_crashes))) break;
+    if (RE2::PartialMatch(*line, of_stack)) continue;
+    if (last_with({*line}, announcements) || last_with({*line}, runtime_crashes)) break;
+    if (++ordinary_lines > max_ordinary_lines || (line == lines.rbegin() && last_with({*line}, complaints))) break;
   }
   return std::nullopt;
 }

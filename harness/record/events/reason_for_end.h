@@ -30,7 +30,7 @@ bool is_crash_exit(const std::string& status, const std::vector<std::string>& la
 // panic when they reject an option or cannot bind a port.
 bool crashed_during_setup(const std::string& status, const std::vector<std::string>& last_lines);
 
-// The last line that matches the regular expression, unless a later line reports another crash.
+// The last line that matches the regular expression, unless later lines show that the program ended for another reason.
 std::optional<std::string> final_crash_line(const std::vector<std::string>& lines, const std::string& pattern);
 
 }  // namespace ordeal::harness

@@ -51,6 +51,7 @@ class SdkFileReader {
     if (line.find("\"antithesis_assert\"") == std::string_view::npos) return true;
     found_.is_used = true;
     line.remove_prefix(line.rfind('\0') + 1);  // a child process that truncates the file leaves a hole
+    if (line.starts_with("\xEF\xBB\xBF")) line.remove_prefix(3);
     boost::json::parse_options options;
     options.max_depth = 200;
     options.allow_invalid_utf8 = true;
@@ -58,6 +59,16 @@ class SdkFileReader {
     const boost::json::value parsed = boost::json::parse(line, error, {}, options);
     const boost::json::value* assertion = field_of(parsed, "antithesis_assert");
     if (assertion != nullptr) take_assertion(*assertion);
+    // Scripts write these lines by hand, and may spread an object over several of them.
+    static const RE2 is_false(R"("condition"\s*:\s*false)"), is_harmless(R"re("hit"\s*:\s*false|"sometimes")re");
+    const bool is_incomplete = assertion == nullptr || field_of(*assertion, "hit") == nullptr ||
+                               field_of(*assertion, "assert_type") == nullptr;
+    const bool may_be_failure = node_ == commands_directory
+                                    ? is_incomplete
+                                    : error && line.ends_with('}') && RE2::PartialMatch(line, is_false) &&
+                                          !RE2::PartialMatch(line, is_harmless);
+    if (may_be_failure && found_.unreadable_failure.empty())
+      found_.unreadable_failure = fmt::format("{}:{}", name_, line_);
     return !error;
   }
 

@@ -40,6 +40,7 @@ struct SdkAssertions {
   // The first 2,000 assertions that a test should satisfy, by message, and how often they were reported as satisfied.
   std::map<std::string, std::uint64_t> goals{};
   std::uint64_t malformed_lines = 0;  // a last line that a kill has cut short does not count
+  std::string unreadable_failure{};   // the place of the first malformed line that may report a failure
   std::vector<std::string> unread{};  // files that exceed `max_bytes` together, or have a line of more than 16 MiB
 };
 

@@ -213,7 +213,7 @@ void ProcessInjector::bring_up(std::uint64_t id, const Node& node, Findings& fin
     return;
   }
   if (!cluster_.processes(node).empty() && !survived_.contains(node)) {
-    findings.note(node + " is already running because it rejoined as a new server");
+    findings.note(node + " is already running because it rejoined as a new server or restarted after a failpoint");
     return;
   }
   survived_.erase(node);
