@@ -93,7 +93,8 @@ class Node:
             return
         self.failpoints[point] += 1
         if "crashes-at-failpoint" in TRAITS:
-            os.write(2, f"panic: failpoint {point}\n".encode() + b"fatal error: bug\n" * ("fails-twice" in TRAITS))
+            os.write(2, f"panic: failpoint {point} [recovered]\n\tpanic: job failed\n".encode())
+            os.write(2, b"fatal error: bug\n" * ("fails-twice" in TRAITS))
             os.write(2, b"ERROR hash mismatch\n" * ("fails-later" in TRAITS))
             os._exit(2)
 

@@ -116,6 +116,7 @@ TEST_F(OrdealRuns, AcceptOldNamesOnTheCommandLine) {
       {{"run", "nowhere.yaml", "--folder", "here"}, "nowhere.yaml: no such file"},
       {{"replay", "nowhere", "--as-drawn"}, "nowhere: no such file"},
       {{"campaign", "new.yaml", "--at-once", "2", "--without", "drawn"}, "excludes every plan"},
+      {{"campaign", "new.yaml", "--without", "varied,random"}, "excludes every plan"},
       {{"campaign", "old.yaml", "--without", "random"}, "excludes every plan"},
   };
   for (const auto& [words, error] : cases) EXPECT_THAT(ordeal(words).err, ::testing::HasSubstr(error));

@@ -87,6 +87,9 @@ class Scanner {
     } else if (std::ranges::any_of(expected_crashes_,
                                    [&](const auto& one) { return RE2::PartialMatch(pending_, *one); })) {
       forget_panic_header();
+      after_expected_crash_ = line_ + 1;
+    } else if (line_ == after_expected_crash_ && pending_.starts_with("\tpanic: ")) {
+      ++after_expected_crash_;  // Go lists what deferred functions raised during the expected panic
     } else if (wants_more()) {
       search(pending_, false);
     }
@@ -150,6 +153,7 @@ class Scanner {
   bool in_pieces_ = false;   // `pending_` continues a line whose first part was searched already
   bool line_found_ = false;  // a line counts only once
   std::vector<std::shared_ptr<RE2>> expected_crashes_;
+  std::size_t after_expected_crash_ = 0;  // the number of the line that follows its report
   std::vector<LogAlarm> found_;
   std::size_t counted_ = 0;        // how many of found_ are not permitted
   std::size_t life_began_ = 0;     // index in found_ of the first alarm in the node's present life
