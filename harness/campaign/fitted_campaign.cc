@@ -18,6 +18,7 @@
 #include "harness/spec/generate/random_script.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
+#include "harness/spec/script/names.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/spec/target/abilities.h"
 #include "harness/spec/target/client_abilities.h"
@@ -74,13 +75,23 @@ bool may_be_due_to_simulator(const RunOutcome& failure) {
          (all_operations(*failure.results).ok == 0 || failure.log.find(refusal_mark) != std::string::npos);
 }
 
+// The script of a sweep may end with requests in flight.
+script::Script with_all_responses(script::Script open) {
+  using enum checker::EventType;
+  script::Scope scope(open.settings);
+  for (const script::Step& step : open.steps) scope.add(step);
+  for (const std::string& request : scope.defined(script::Name::Kind::request))
+    open.steps.push_back({script::Receive{request, {.types = {ok, fail, info}}}});
+  return open;
+}
+
 // A short simulated test, and its counterpart in real time.
 std::pair<Test, Test> trial_tests(const Test& sample) {
   const Target& target = sample.target.target;
   if (!target.test) {
     const SweepSubject subject{sample, generate::short_scripts(0, target)};
     return {subject.test_of({0, {generate::survey_of(nemesis::EventKind::thread)}}),
-            with_script(sample, subject.scripts.front().script)};
+            with_script(sample, with_all_responses(subject.scripts.front().script))};
   }
   const Test real = with_script(sample, generate::random_script(0, target));
   Test simulated = real;
