@@ -41,12 +41,12 @@ class SdkFileReader {
       }
       rest.erase(0, begin);
     }
-    take_line(rest);
+    take_line(rest, /*may_be_torn=*/true);
   }
 
  private:
   // False: the line is a malformed assertion.
-  bool take_line(std::string_view line) {
+  bool take_line(std::string_view line, bool may_be_torn = false) {
     ++line_;
     if (line.find("\"antithesis_assert\"") == std::string_view::npos) return true;
     found_.is_used = true;
@@ -63,10 +63,10 @@ class SdkFileReader {
     static const RE2 is_false(R"("condition"\s*:\s*false)"), is_harmless(R"re("hit"\s*:\s*false|"sometimes")re");
     const bool is_incomplete = assertion == nullptr || field_of(*assertion, "hit") == nullptr ||
                                field_of(*assertion, "assert_type") == nullptr;
-    const bool may_be_failure = node_ == commands_directory
-                                    ? is_incomplete
-                                    : error && line.ends_with('}') && RE2::PartialMatch(line, is_false) &&
-                                          !RE2::PartialMatch(line, is_harmless);
+    const bool may_be_failure =
+        node_ == commands_directory
+            ? is_incomplete
+            : error && !may_be_torn && RE2::PartialMatch(line, is_false) && !RE2::PartialMatch(line, is_harmless);
     if (may_be_failure && found_.unreadable_failure.empty())
       found_.unreadable_failure = fmt::format("{}:{}", name_, line_);
     return !error;

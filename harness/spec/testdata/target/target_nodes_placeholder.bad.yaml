@@ -1,4 +1,4 @@
-# error: target_nodes_placeholder.bad.yaml:8:19: first-node-args[0]: unknown placeholder {name} in a node list; choose from node, id, ip, host, index
+# error: target_nodes_placeholder.bad.yaml:8:19: first-node-args[0]: unknown placeholder {name} in a node list; choose from node, id, ip, host, index, data
 name: x
 binary: x
 command: ["${binary}"]
