@@ -8,6 +8,7 @@
 #include "harness/spec/plan/event_section.h"
 #include "harness/spec/plan/fault_values.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/suggestion.h"
 #include "harness/spec/target/client_abilities.h"
 
