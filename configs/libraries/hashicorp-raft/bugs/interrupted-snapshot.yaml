@@ -1,4 +1,5 @@
 # L is cut off while F receives its snapshot. F waits for the rest, and responds to no request for its vote.
+# TCP keepalive ends that wait, and with it the outage, after 151 s.
 name: interrupted-snapshot
 description: A follower takes part in elections after the sender of its snapshot has become unreachable
 nodes: 3

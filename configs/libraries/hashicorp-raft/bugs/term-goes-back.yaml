@@ -1,5 +1,6 @@
 # F misses the heartbeats of L, wins a pre-vote and stores the next term. During that sync, a heartbeat of L arrives.
 # The library handles it in another goroutine, which still sees the old term, and stores that term again.
+# This fails with 5 of 10 seeds, but not with the default seed. The library's pull request 701 addresses the race.
 name: term-goes-back
 description: A late heartbeat does not lower the term of a candidate
 steps:

@@ -1,4 +1,5 @@
 # A snapshot clears the queue of F's log writer. The appends in it never complete, and all later appends wait for them.
+# No fix is known: draining the queue instead fails an assertion on the index, and disabling `compose` causes a crash.
 name: dropped-appends
 description: A follower accepts entries after it has installed a snapshot while its disk was slow
 nodes: 3
