@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Builds the portable archive and the Debian package, each with a checksum. Needs Debian or Ubuntu.
+# On Debian 12, install micromamba first for an archive that runs on glibc 2.34 instead of 2.36.
 #
 #   ./package.sh [DIRECTORY]   default: build/dist
 set -euo pipefail

@@ -57,6 +57,10 @@ fi
 
 if [ "$1" = archive ]; then
   ldd "$folder/moved there"/bin/* | grep '=>' | grep -vE 'moved there|lib[cm]\.so' && fail "the archive lacks that library"
+  if grep -q bookworm /etc/os-release && command -v micromamba >/dev/null; then
+    objdump -p "$folder/moved there"/{bin,lib/ordeal}/* | grep -E 'GLIBC_(2\.(3[5-9]|[4-9][0-9])|ABI)' && fail "the archive needs more than glibc 2.34"
+    grep -q '^libstdcxx-.*conda-forge' "$folder/moved there/share/doc/ordeal/licenses/SOURCES" || fail "SOURCES lacks the C++ runtime"
+  fi
   "$ordeal" scenario split-brain --deterministic --store here >simulated.txt || fail "$(cat simulated.txt)"
   mv "$folder/moved there" "$folder/prefix"
   "$source/harness/run/agent/hosts_test.py" "$folder/prefix/bin/ordeal" -k copied_libraries

@@ -3,6 +3,8 @@
 #
 # The archive is an installation plus lib/ordeal, which holds every shared library except glibc. The programs find them
 # by RPATH, because the nodes would inherit an environment variable.
+#
+# Built on Debian 12, it runs on glibc 2.34 if micromamba can get the C++ runtime, and otherwise on glibc 2.36.
 set -euo pipefail
 umask 022
 build=$1 output=$2
@@ -22,6 +24,26 @@ add_license_of() {  # FILE
   dpkg-query --show --showformat '${Package}: apt-get source ${source:Package}=${source:Version}\n' "$package" >>"$work/sources"
 }
 
+needed_glibc() { objdump -p "$@" | grep -oP 'GLIBC_\K[0-9.]+' | sort -V | tail -n 1; }
+
+# Debian 12's libstdc++ and libgcc_s call functions of glibc 2.35 and 2.36, in their static versions too. conda-forge
+# builds the same GCC for an older glibc. Debian's licenses stay, because the programs contain code of its GCC.
+use_portable_runtime() {
+  local gcc library package
+  gcc=$(g++ -dumpversion)
+  if ! micromamba create --yes --quiet --prefix "$work/conda" --override-channels --channel conda-forge \
+    "libstdcxx=$gcc" "libgcc=$gcc"; then
+    echo "warning: micromamba is missing or failed, so the archive has this system's C++ runtime, and needs its glibc" >&2
+    return
+  fi
+  for library in "${runtime[@]}"; do strip -o "$root/lib/ordeal/$library" "$work/conda/lib/$library"; done
+  install -m 644 "$work/conda/share/licenses/libstdc++/RUNTIME.LIBRARY.EXCEPTION" "$licenses/gcc-runtime-exception"
+  for package in "$work"/conda/conda-meta/lib{stdcxx,gcc}-[0-9]*.json; do
+    echo "$(basename "$package" .json): the copy in lib/ordeal, under GPL-3 with gcc-runtime-exception; info/recipe in" \
+      "this package of conda-forge has the address of the source, and the patches" >>"$work/sources"
+  done
+}
+
 # The simulator loads Zydis on demand, so ldd does not list it.
 zydis=$(grep -aom 1 'libZydis\.so[.0-9]*' "$root/bin/ordeal" | sort -u | xargs -rI{} g++ -print-file-name={} || true)
 for library in $zydis $(ldd "$root"/bin/* ${zydis:+"$zydis"} | awk '$2 == "=>" {print $3}' | sort -u); do
@@ -33,6 +55,9 @@ done
 for header in /usr/include/{boost/version.hpp,CLI/CLI.hpp,archive.h} $(find /usr/include -maxdepth 2 -name mustache.hpp); do
   add_license_of "$header"
 done
+runtime=(libstdc++.so.6 libgcc_s.so.1)
+mapfile -t others < <(printf '%s\n' "$root"/bin/* "$root"/lib/ordeal/* | grep -vF "${runtime[@]/#/-e/}")
+[ "$(needed_glibc "${others[@]}")" = "$(needed_glibc "$root"/bin/* "$root"/lib/ordeal/*)" ] || use_portable_runtime
 sort -u "$work/sources" >"$licenses/SOURCES"
 cp -rL /usr/share/common-licenses "$licenses"  # the copyright files refer to them
 install -m 644 "$(dirname "$0")/../LICENSE" "$root"
@@ -40,7 +65,7 @@ install -m 644 "$(dirname "$0")/../LICENSE" "$root"
 # On a remote host, the libraries are beside the program.
 patchelf --force-rpath --set-rpath '$ORIGIN/../lib/ordeal:$ORIGIN' "$root"/bin/*
 
-glibc=$(objdump -p "$root"/bin/* "$root"/lib/ordeal/* | grep -oP 'GLIBC_\K[0-9.]+' | sort -V | tail -n 1)
+glibc=$(needed_glibc "$root"/bin/* "$root"/lib/ordeal/*)
 cat >"$root/README" <<EOF
 $("$root/bin/ordeal" --version), built on $(source /etc/os-release && echo "$PRETTY_NAME"). It needs glibc $glibc or later.
 

@@ -11,15 +11,18 @@ jobs:
     with: {command: .ci/run full}
   build:
     runs-on: ubuntu-24.04
-    container: debian:12  # the archive needs the glibc of the system that builds it
+    container: debian:12  # programs built on a newer system need a newer glibc
     steps:
       - run: apt-get update && apt-get install --yes git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$PWD"
       - name: Compare the tag with the version
         run: grep -F "project(ordeal VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
+      - uses: mamba-org/setup-micromamba@v3  # for a C++ runtime that works with glibc 2.34
+        with: {init-shell: none}
       - run: ./package.sh
-      - uses: actions/upload-artifact@v4
+      - run: tar -xOf build/dist/*.tar.gz --wildcards --no-wildcards-match-slash '*/README' | grep -F 'needs glibc 2.34 '
+      - uses: actions/upload-artifact@v6
         with: {name: packages, path: build/dist}
   release:
     needs: [test, build]
@@ -27,7 +30,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with: {name: packages, path: dist}
       - name: Try the archive
         run: |

@@ -29,7 +29,7 @@ jobs:
           restore-keys: "${{ inputs.image }}:${{ inputs.command }}:"
       - name: Install the toolchains of the examples
         if: endsWith(inputs.command, ' full')
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with: {environment-name: examples, create-args: rust, micromamba-root-path: /opt/micromamba, init-shell: none}
       - run: PATH=$PATH:/opt/micromamba/envs/examples/bin sh -c "$COMMAND"
         env:
