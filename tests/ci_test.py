@@ -41,6 +41,31 @@ def load(file: str) -> Any:
     return yaml.safe_load(Path(file).read_text())
 
 
+def holds(condition: str, values: dict[str, str]) -> bool:
+    """Evaluates the comparisons that the files use in an `if` of GitHub or GitLab."""
+    code = re.sub(r"\$\w+|\b(env|github)\.[\w.]+", lambda match: repr(values.get(match[0], "")), condition)
+    return bool(eval(code.replace("&&", "and").replace("||", "or")))
+
+
+def gitlab_jobs() -> dict[str, Any]:
+    jobs = load(".gitlab/ordeal.yml")
+    template = jobs.pop(".ordeal")
+    return {name: template | job | {"variables": template["variables"] | job["variables"]}
+            for name, job in jobs.items()}
+
+
+def gitlab_pipelines(**own_jobs: bool) -> dict[str, list[str]]:
+    """Returns our jobs in each pipeline that GitLab creates. `own_jobs` names those in which the project has jobs."""
+    pipelines = {}
+    for source, branch in ("push", "topic"), ("merge_request_event", ""), ("schedule", "main"):
+        values = {"$CI_PIPELINE_SOURCE": source, "$CI_COMMIT_BRANCH": branch}
+        stages = {name: job.get("stage", "test") for name, job in gitlab_jobs().items()
+                  if any(holds(rule["if"], values) for rule in job["rules"])}
+        if source in own_jobs or set(stages.values()) - {".pre", ".post"}:
+            pipelines[source] = list(stages)
+    return pipelines
+
+
 class CiJobs(unittest.TestCase):
     archive: Path
 
@@ -76,7 +101,8 @@ class CiJobs(unittest.TestCase):
         for uncached in ".ordeal-ci/installed", ".ordeal-ci/store", "ordeal-results":
             shutil.rmtree(uncached, ignore_errors=True)
         Path("summary").write_text("")
-        use = load(".github/workflows/ordeal.yml")["jobs"][job]["steps"][-1]
+        workflow = load(".github/workflows/ordeal.yml")
+        use = workflow["jobs"][job]["steps"][-1]
         action = load(use["uses"] + "/action.yml")
         inputs = {name: spec.get("default", "") for name, spec in action["inputs"].items()} | use["with"]
         inputs |= {"archive": self.archive, "seed": 7, "campaign": "short.yaml"} | given
@@ -87,7 +113,8 @@ class CiJobs(unittest.TestCase):
                 env = {name: re.sub(r"\$\{\{ inputs.(\w+) }}", lambda match: str(inputs[match[1]]), value)
                        for name, value in step["env"].items()}
                 code = self.shell(step["run"], **env, GITHUB_ACTIONS="true", GITHUB_ACTION_PATH=use["uses"],
-                                  GITHUB_STEP_SUMMARY="summary", GITHUB_OUTPUT="output")
+                                  GITHUB_STEP_SUMMARY="summary", GITHUB_OUTPUT="output",
+                                  ORDEAL_NO_ISOLATION=workflow["env"]["ORDEAL_NO_ISOLATION"])
         self.assertEqual(code, status, self.output)
         return Path("summary").read_text()
 
@@ -119,6 +146,88 @@ class CiJobs(unittest.TestCase):
                                     ORDEAL_ARCHIVE=str(self.archive), ORDEAL_CAMPAIGN="short.yaml"), 1, self.output)
         self.assertEqual(Path("built").read_text(), "a: b\n")
         self.assertEqual(json.loads(Path("ordeal-results/campaign.json").read_text())["failed"], 1)
+
+    def test_the_check_passes_test_commands_on_raftd_and_fails_them_on_a_mutant(self) -> None:
+        Path("seats.yaml").write_text("{extends: raftd-seats, name: seats, binary: '${here}/server'}")
+        Path("short.yaml").write_text("{name: short, plans: [{scenario: storm}], seeds: [1], explain: no}")
+        self.ordeal("init --ci github --target seats.yaml")
+        shutil.copy(BUILD / "bin/raftd", "server")
+        self.assertIn("no new failure", self.github("check", 0))
+        shutil.copy(BUILD / "bin/raftd-mutant-txn-last-compare", "server")
+        self.assertRegex(self.github("check", 1), r"seat-\S+ has")
+
+    def test_the_check_joins_the_pipelines_of_a_gitlab_project_and_creates_none(self) -> None:
+        Path(".gitlab-ci.yml").write_text("unit: {script: [make check]}")
+        self.ordeal("init --ci gitlab")
+        for source in "push", "merge_request_event":
+            self.assertEqual(gitlab_pipelines(**{source: True}),
+                             {source: ["ordeal-check"], "schedule": ["ordeal-nightly"]})
+
+    def test_a_gitlab_project_without_jobs_gets_branch_pipelines(self) -> None:
+        for _ in "first", "again":
+            self.ordeal("init --ci gitlab")
+        self.assertEqual(gitlab_pipelines(), {"push": ["ordeal-check"], "schedule": ["ordeal-nightly"]})
+
+    def test_the_jobs_of_gitlab_use_a_stage_that_exists_and_wait_for_none(self) -> None:
+        for pipeline, stage in [("stages: [build, test, deploy]", "test"), ("unit: {script: [make]}", "test"),
+                                ("stages: [make, 'it: works', .post]\na: !reference [.b, c]", "it: works"),
+                                ("spec: {inputs: {}}\n---\nstages:\n  - verify", "verify"), ("[", "test")]:
+            shutil.rmtree(".gitlab", ignore_errors=True)
+            Path(".gitlab-ci.yml").write_text(pipeline)
+            self.ordeal("init --ci gitlab")
+            self.assertEqual([(job["stage"], job["needs"]) for job in gitlab_jobs().values()],
+                             [(".post", []), (stage, [])])
+
+    def test_the_image_of_gitlab_has_a_compiler(self) -> None:
+        self.ordeal("init --ci gitlab --build make")
+        for job in gitlab_jobs().values():
+            self.assertRegex(job["image"], r"^buildpack-deps:[a-z]+$")  # the variants -curl and -scm have none
+
+    def test_gitlab_does_without_isolation_only_in_a_disposable_environment(self) -> None:
+        self.ordeal("init --ci gitlab")
+        script = "\n".join(['python3() { echo "[$ORDEAL_NO_ISOLATION]"; }', *gitlab_jobs()["ordeal-check"]["script"]])
+        for variables in {}, {"CI_DISPOSABLE_ENVIRONMENT": "true"}:
+            self.assertEqual(self.shell(script, **variables), 0)
+        self.assertEqual(self.output.split()[-4:], ["[]", "[]", "[1]", "[1]"])
+
+    def test_a_runner_gets_the_packages_for_grpc_if_needed_and_may_lack_the_privilege(self) -> None:
+        self.ordeal("init --ci gitlab")
+        Path("bin").mkdir()
+        for program in "sudo", "apt-get", "sysctl", "python3":
+            Path("bin", program).write_text(f'#!/bin/sh\necho {program} "$@" >>calls; exit 1')
+            Path("bin", program).chmod(0o755)
+        Path("calls").touch()
+        for text, is_needed in ("http: {}", False), ("grpc: {}", True):
+            Path("base.yaml").write_text(text)
+            self.assertEqual(self.shell("PATH=$PWD/bin:$PATH /usr/bin/python3 .gitlab/ordeal_ci.py install",
+                                        CI="true", ORDEAL_ARCHIVE=str(self.archive)), 0, self.output)
+            self.assertEqual("python3-h2 python3-protobuf protobuf-compiler" in Path("calls").read_text(), is_needed)
+
+    def test_a_pull_request_from_a_fork_is_checked_or_gets_a_warning(self) -> None:
+        self.ordeal("init --ci github")
+        steps = load(".github/workflows/ordeal.yml")["jobs"]["check"]["steps"]
+        self.assertEqual(steps[-1]["with"]["archive"], "${{ env.ORDEAL_ARCHIVE }}")
+        for head, archive, expected in [("fork", "", "::warning::"), ("fork", "url", "actions/ordeal"),
+                                        ("ours", "url", "actions/ordeal"), ("ours", "", "actions/ordeal")]:
+            values = {"env.ORDEAL_ARCHIVE": archive, "github.repository": "ours",
+                      "github.event.pull_request.head.repo.full_name": head}
+            [step] = [step for step in steps if "if" in step and holds(step["if"], values)]
+            self.assertIn(expected, str(step))
+
+    def test_every_action_runs_on_node_24(self) -> None:
+        first = {"checkout": 5, "cache": 5, "upload-artifact": 6, "download-artifact": 7, "setup-micromamba": 3}
+        for file in [*ROOT.glob("configs/ci/*.yml"), *ROOT.glob(".github/*/*.yml"), *ROOT.glob("docs/guides/*.md")]:
+            for action, version in re.findall(r"uses: [\w-]+/([\w-]+)\S*@v(\d+)", file.read_text()):
+                self.assertGreaterEqual(int(version), first[action], f"{file}: {action}")
+
+    def test_the_installation_hints_put_their_programs_on_the_path_and_use_no_system_pip(self) -> None:
+        for file in ROOT.glob("configs/targets/*.yaml"):
+            hint = load(str(file)).get("install", "")
+            self.assertNotRegex(hint, r"(^| )pip install|micromamba install", file)
+            if re.search("micromamba|go install|venv|nats-server|openvswitch", hint):  # the last two use /usr/sbin
+                self.assertIn("&& export PATH=", hint, file)
+        tested = re.findall(r"mongodb=[\d.]+", (ROOT / "tools/packages.sh").read_text())[0]
+        self.assertIn(tested, load(str(ROOT / "configs/targets/mongodb.yaml"))["install"])
 
     def test_a_source_is_built_again_only_after_it_changed(self) -> None:
         Path("source/cmake").mkdir(parents=True)

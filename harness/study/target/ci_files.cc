@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <yaml-cpp/yaml.h>
 
 #include <boost/algorithm/string/replace.hpp>
 #include <boost/json/serialize.hpp>
@@ -35,6 +36,34 @@ std::string only_target_file(const fs::path& configs) {
       files.empty() ? "no valid target file" : fmt::format("several target files ({})", fmt::join(files, ", "))));
 }
 
+// GitLab rejects a job whose stage the pipeline does not list. parse_document() would reject GitLab's tags.
+std::string gitlab_stage(const std::string& pipeline) {
+  std::string stage = "test";
+  try {
+    for (const YAML::Node& document : YAML::LoadAll(pipeline)) {
+      if (!document.IsMap()) continue;
+      for (const auto& listed : document["stages"]) {
+        const auto name = listed.as<std::string>("");
+        if (name == "test") return name;
+        if (!name.empty() && name != ".pre" && name != ".post") stage = name;
+      }
+    }
+  } catch (const YAML::Exception&) {  // GitLab reports that itself
+  }
+  return stage;
+}
+
+void fit_into_gitlab_pipeline(std::string& jobs) {
+  const std::string only_ours = fmt::format("include:\n  - local: {}\n", gitlab_jobs);
+  const std::string pipeline = fs::exists(".gitlab-ci.yml") ? read_file(".gitlab-ci.yml") : only_ours;
+  boost::replace_all(jobs, "stage: test",
+                     "stage: " + boost::json::serialize(boost::json::string_view(gitlab_stage(pipeline))));
+  if (pipeline != only_ours) return;
+  // The check has no pipeline to join, so it creates branch pipelines.
+  for (const std::string marked : {"stage: .post", "- if: $CI_PIPELINE_SOURCE == \"merge_request_event\""})
+    boost::replace_all(jobs, marked, "# " + marked);
+}
+
 }  // namespace
 
 // A job has its checkout at another path, and both CI systems would expand a dollar sign.
@@ -53,6 +82,7 @@ std::string target_for_ci(const std::string& given, const fs::path& configs) {
 
 std::map<fs::path, std::string> ci_files(const CiOptions& options, const fs::path& configs) {
   std::string jobs = read_file(configs / "ci" / (options.system + ".yml"));
+  if (options.system == "gitlab") fit_into_gitlab_pipeline(jobs);
   const auto replace = [&](const char* placeholder, const std::string& text) {
     if (!text.empty()) boost::replace_all(jobs, placeholder, boost::json::serialize(boost::json::string_view(text)));
   };
