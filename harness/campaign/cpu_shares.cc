@@ -1,16 +1,17 @@
 #include "harness/campaign/cpu_shares.h"
 
 #include <algorithm>
+#include <cmath>
 
 namespace ordeal::harness {
 
 CpuShares::CpuShares(const Campaign& campaign) {
-  // A sweep needs thousands of runs, so a short search gains little from it.
-  constexpr std::chrono::duration<double> budget_for_sweeps = std::chrono::hours(2);
+  // The generators find most of their bugs in the first minutes, whereas a sweep needs hundreds of runs to find any.
+  constexpr std::chrono::duration<double> budget_for_sweeps = std::chrono::minutes(20);
+  const double sweep_part = std::pow(std::min(1.0, campaign.budget / budget_for_sweeps), 2);
   for (std::size_t index = 0; index < campaign.plans.size() && campaign.seeds.empty(); ++index) {
     const CampaignPlan& plan = campaign.plans[index];
-    const double part = plan.file == sweep_scenario ? std::min(1.0, campaign.budget / budget_for_sweeps) : 1;
-    if (plan.share > 0) accounts_[index].share = part * plan.share;
+    if (plan.share > 0) accounts_[index].share = (plan.file == sweep_scenario ? sweep_part : 1) * plan.share;
   }
 }
 

@@ -239,7 +239,7 @@ TEST_F(SharedCampaign, GivesBuildsTheSameRunsAndRepeatsNoneInAnotherShardOrAfter
 
 TEST_F(SharedCampaign, GivesASweepMoreOfALongerBudget) {
   campaign_.plans = {{.share = 1}, {.file = sweep_scenario, .share = 1}};
-  for (const auto& [budget, expected] : {std::pair(5min, 4), std::pair(30min, 20), std::pair(480min, 50)}) {
+  for (const auto& [budget, expected] : {std::pair(5min, 5), {10min, 20}, {20min, 50}, {480min, 50}}) {
     campaign_.budget = budget;
     CpuShares shares(campaign_);
     int sweeps = 0;
