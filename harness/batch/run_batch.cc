@@ -174,7 +174,7 @@ BatchOptions BatchOptions::within(std::chrono::nanoseconds budget) const {
   const auto is_over = [earlier = interrupted, start = std::chrono::steady_clock::now(), budget] {
     return earlier() || std::chrono::steady_clock::now() - start > budget;
   };
-  return {jobs, program, is_over, {}};
+  return {jobs, program, is_over, {}, observe};
 }
 
 BatchEnd run_batch(const Batch& batch, const BatchOptions& options) {

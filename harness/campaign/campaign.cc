@@ -206,7 +206,7 @@ void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs) 
            {.by_default = "`auto`", .former = "at-once", .word = "auto"});
   keys.add("replays", campaign.replays, an_integer(0, 1000),
            "Number of times that each new failure is replayed after the search. A deterministic campaign makes these "
-           "replays in real time, and takes 0 to mean 4");
+           "replays in real time, and takes 0 to mean as many as the budget allows, up to 4");
   keys.add(
       "explain", campaign.explain, a_duration(),
       "Total time for [experiments](../guides/find-the-cause.md) on new failures after the search",
@@ -249,6 +249,13 @@ std::chrono::nanoseconds time_for_experiments(const Campaign& campaign, std::chr
   if (campaign.explain || study_reserve(campaign).count() == 0) return wanted;
   const std::chrono::nanoseconds left = floor<std::chrono::seconds>(campaign.budget - searched);
   return left < min_explain_budget ? std::chrono::nanoseconds(0) : std::min(wanted, left);
+}
+
+std::optional<std::chrono::nanoseconds> time_for_replays(const Campaign& campaign,
+                                                         std::chrono::duration<double> searched) {
+  const bool specifies_experiments = campaign.explain.value_or(std::chrono::nanoseconds(0)).count() > 0;
+  if (campaign.replays > 0 || specifies_experiments || study_reserve(campaign).count() == 0) return std::nullopt;
+  return std::max(floor<std::chrono::seconds>(campaign.budget - searched), std::chrono::seconds(0));
 }
 
 Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs::path& config_directory) {

@@ -82,6 +82,10 @@ std::chrono::nanoseconds study_reserve(const Campaign& campaign);
 
 // Like explain_budget(), but the default also ends with the budget, in case a failure came too late for the reserve.
 std::chrono::nanoseconds time_for_experiments(const Campaign& campaign, std::chrono::duration<double> searched);
+// From the end of the search to the end of the default replays. nullopt: the campaign specifies its replays, its
+// experiments or its runs, so the replays have no time limit.
+std::optional<std::chrono::nanoseconds> time_for_replays(const Campaign& campaign,
+                                                         std::chrono::duration<double> searched);
 
 // Throws ConfigError with the message `file:line:column: key: what is wrong; what would be right`. `config_directory`
 // contains the plans and scenarios that are named without a path.

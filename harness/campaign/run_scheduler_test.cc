@@ -276,6 +276,14 @@ TEST_F(ModelCampaign, EndsItsExperimentsWithTheBudgetUnlessTheirTimeIsSpecified)
   EXPECT_EQ(time_for_experiments(campaign_, 595s), 1min);
 }
 
+TEST_F(ModelCampaign, EndsItsReplaysWithTheBudgetUnlessTheirNumberIsSpecified) {
+  campaign_.budget = 10min;
+  EXPECT_EQ(time_for_replays(campaign_, 570s), 30s);
+  EXPECT_EQ(time_for_replays(campaign_, 610s), 0s);
+  campaign_.replays = 2;
+  EXPECT_EQ(time_for_replays(campaign_, 610s), std::nullopt);
+}
+
 TEST_F(ModelCampaign, DoesNotChargeTheReserveToEitherMode) {
   use([](std::uint64_t) { return RunProfile{.suits_simulation = true}; });
   campaign_.plans[0].fits[0].can_simulate = true;

@@ -25,10 +25,10 @@ std::filesystem::path scratch_beside(const RunDirectory& run) {
   return run.path().string() + "-replays";
 }
 
-// The simulated network is a model, so a failure is also tried on the real one, whatever the budgets are.
+// The simulated network is a model, so a failure is also tried on the real one.
 void confirm_failure(const Campaign& campaign, RunRow run, const RunDirectory& folder, const BatchOptions& batch,
                      CampaignIndex& index) try {
-  if (!run.cause.repeatability.empty() || interrupted() || !can_replay_exactly(folder)) return;
+  if (!run.cause.repeatability.empty() || batch.interrupted() || !can_replay_exactly(folder)) return;
   const auto say = [&](const std::string& line) { os::log_info("run {}: {}", run.number, line); };
   say("replaying it exactly and in real time");
   const Causality causality =
@@ -38,19 +38,21 @@ void confirm_failure(const Campaign& campaign, RunRow run, const RunDirectory& f
                                   .runs = campaign.replays > 0 ? campaign.replays : real_time_replays,
                                   .report = say});
   if (interrupted()) return;
-  say(run.cause.repeatability = repeatability_text(causality));
+  run.cause.repeatability = repeatability_text(causality);
+  if (!run.cause.repeatability.empty()) say(run.cause.repeatability);
   index.record_cause(run.id, run.cause);
 } catch (const std::runtime_error& error) {
   os::log_warning("cannot replay run {}: {}", run.number, error.what());
 }
 
-void replay_failure(const Campaign& campaign, const RunRow& run, const RunDirectory& folder, CampaignIndex& index,
-                    Ledger& ledger) {
+void replay_failure(const Campaign& campaign, const RunRow& run, const RunDirectory& folder,
+                    std::optional<Clock::time_point> end, CampaignIndex& index, Ledger& ledger) {
   const auto add_other_failure = [&](const RunSpec& replay, const RunOutcome& outcome) {
     if (outcome.results && anomaly_of_symptom(symptom_of(*outcome.results)) != anomaly_of_symptom(run.symptom))
       ledger.add({"replay", run.build, replay.directory, outcome});
   };
-  const BatchOptions batch{.jobs = campaign.jobs, .observe = add_other_failure};
+  BatchOptions batch{.jobs = campaign.jobs, .observe = add_other_failure};
+  if (end) batch = batch.within(*end - Clock::now());
   if (is_simulated(folder)) return confirm_failure(campaign, run, folder, batch, index);
   if (campaign.replays == 0 || run.replays.runs > 0 || interrupted()) return;
   os::log_info("replaying run {} ({})", run.number, counted(static_cast<std::uint64_t>(campaign.replays), "replay"));
@@ -117,8 +119,11 @@ void study_failures(const Campaign& campaign, const std::function<CampaignSummar
                     const std::filesystem::path& store, CampaignIndex& index, Ledger& ledger) {
   const ProbeCache probe_cache;
   CampaignSummary night = read_summary();
+  const std::chrono::duration<double> searched(night.campaign.spent_s);
+  std::optional<Clock::time_point> end_of_replays;
+  if (const auto time = time_for_replays(campaign, searched)) end_of_replays = Clock::now() + *time;
   // An explanation often covers several groups, so the first gets most of the time, and the groups are formed again.
-  auto end = Clock::now() + time_for_experiments(campaign, std::chrono::duration<double>(night.campaign.spent_s));
+  auto end = Clock::now() + time_for_experiments(campaign, searched);
   for (; Clock::now() < end && !interrupted(); night = read_summary()) {
     const std::vector<RunRow> runs = runs_to_explain(night);
     if (runs.empty()) break;
@@ -137,7 +142,8 @@ void study_failures(const Campaign& campaign, const std::function<CampaignSummar
   for (const FailureGroup& group : night.failures) {
     if (!group.is_known && group.runs.front().kept == Kept::all) runs.push_back(group.runs.front());
   }
-  for (const RunRow& run : runs) replay_failure(campaign, run, RunDirectory(store / run.folder), index, ledger);
+  for (const RunRow& run : runs)
+    replay_failure(campaign, run, RunDirectory(store / run.folder), end_of_replays, index, ledger);
   end = Clock::now() + campaign.shrink;
   std::ptrdiff_t waiting = std::ssize(runs);
   for (const RunRow& run : runs) shrink_failure(campaign, run, RunDirectory(store / run.folder), end, waiting--, index);
