@@ -2,7 +2,7 @@
 harness_library(run
   SOURCES
     before_start.cc cluster_session.cc execute.cc freeze_cluster.cc measure_target.cc run_display.cc run_life.cc
-    run_outcome.cc simulated_run.cc
+    run_outcome.cc sandboxed_run.cc simulated_run.cc
     agent/agent.cc agent/agent_files.cc agent/agent_work.cc agent/host_lock.cc agent/undo_host.cc
     evidence/behaviors.cc evidence/frozen_copies.cc
     executor/bulk_clients.cc executor/client_oracle.cc executor/cluster_clients.cc executor/convergence.cc
