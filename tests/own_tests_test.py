@@ -201,6 +201,14 @@ class Store(Project):
         times = [json.loads(line)["time"] for line in (run / "operations.jsonl").read_text().splitlines()]
         self.assertTrue(start < times[0] < times[-1] < end)
 
+    def test_a_known_crash_does_not_hide_a_failed_verifier(self):
+        (self.root / "known.yaml").write_text("- failure: exits/*")
+        self.build("crashes-once")
+        for verifier, code in ("true", 0), ("false", 1):
+            self.target(test={"driver": shell(UNTIL_STOP), "verifier": [verifier]})
+            test = self.scenario({"pause": {"nodes": "n1", "duration": "100ms"}}, {"sleep": "3s"}, exploratory=True)
+            self.expect(code, *self.campaign(test, known="known.yaml", replays=1), says="" if code else "1 known")
+
     def failpoints(self, **keys):
         action = {"points": {"http": URL + "points", "matches": "([^,]+),"}, "do": [{"http": URL + "enable/${point}"}],
                   "undo": [{"http": URL + "disable/${point}"}], **keys}

@@ -99,7 +99,8 @@ class SandboxedRun {
     if (!commands.has_failed() && can_finish()) await_calm();
     enter("verifying");
     commands.verify(can_finish);
-    if (!steps_hold || commands.has_failed() || !can_finish()) session_.recorder().record(stage_event(stage::failed));
+    if (!steps_hold || commands.has_failed() || !can_finish() || (test_.policy.stops_at_crash && session_.lost_a_node()))
+      session_.recorder().record(stage_event(stage::failed));
   }
 
   // A test command may assume that the cluster serves when there are no faults.
@@ -256,7 +257,9 @@ class SandboxedRun {
       const LoadCounts counts = load_counts();
       show(online_->checked(), online_->judges_operations() ? counts.ok + counts.fail + counts.info : 0);
     }
-    if (violated_ || (test_.policy.stops_at_crash && session_.lost_a_node())) return RunState::decided;
+    // The verifier still runs after a crash, which may be a known failure that must not hide another.
+    const bool stops_at_crash = test_.policy.stops_at_crash && !(commands_ && load_has_ended_);
+    if (violated_ || (stops_at_crash && session_.lost_a_node())) return RunState::decided;
     if (commands_ && !supervise_commands()) return RunState::decided;
     if (branch_ && !load_has_ended_ && session_.recorder().now().count() > branch_->load_until_ns)
       return RunState::decided;

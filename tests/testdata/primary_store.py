@@ -56,6 +56,10 @@ def sync(path):
     os.close(descriptor)
 
 
+def after(seconds, action, *arguments):
+    _thread.start_new_thread(lambda: time.sleep(seconds) or action(*arguments), ())
+
+
 class Node:
     def __init__(self, name, primary):
         self.name, self.primary = name, primary
@@ -69,6 +73,8 @@ class Node:
     def report(self):
         if "aborts" in TRAITS and self.has_restarted:
             os.abort()
+        if "crashes-once" in TRAITS and not self.has_restarted:
+            after(2, os.abort)
         if "races-once" in TRAITS and not os.path.exists(HERE + "/raced"):
             os.makedirs(HERE + "/raced", exist_ok=True)
             TRAITS.add("races")
