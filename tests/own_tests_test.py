@@ -221,6 +221,12 @@ class Store(Project):
             self.expect(code, *self.campaign(self.failpoints(exits="failpoint ${point}"), replays=1),
                         says="" if code else "Failpoints: 1 of 2 enabled points hit")
 
+    def test_a_failpoint_excuses_a_slow_crash_but_no_exit_after_the_node_has_served(self):
+        for trait, code, says in ("dies-slowly", 0, "crashed as expected"), ("survives", 1, "n1 exited unexpectedly"):
+            self.build(trait)
+            self.failpoints(exits="failpoint ${point}", points={"http": URL + "points", "matches": "(before\\w+)"})
+            self.simulate(code, self.plan(8, fault("action", ["n1"], 1, 4), availability={"within": "5s"}), says=says)
+
     def test_an_undo_does_not_prolong_a_pause(self):
         self.failpoints(hit={"http": URL + "hits/${point}", "matches": "1"})
         self.simulate(2, self.plan(3, fault("action", ["n2"], 0.2, 0.5), fault("pause", ["n2"], 0.5, 0.5)),

@@ -66,6 +66,7 @@ class Node:
         self.lock = _thread.allocate_lock()
         self.first_write, self.cache = None, {}
         self.failpoints = {}  # the hits of those that are enabled
+        self.is_dying = False
         self.has_restarted = os.path.exists("started")
         os.makedirs("started", exist_ok=True)
         sync(".")
@@ -98,6 +99,10 @@ class Node:
         if point not in self.failpoints:
             return
         self.failpoints[point] += 1
+        if TRAITS & {"survives", "dies-slowly"} and self.failpoints[point] == 1:
+            os.write(2, f"panic: failpoint {point}\n".encode())
+            self.is_dying = "dies-slowly" in TRAITS
+            after(2, os._exit, 1)
         if "crashes-at-failpoint" in TRAITS:
             os.write(2, f"panic: failpoint {point} [recovered]\n\tpanic: job failed\n".encode())
             os.write(2, b"fatal error: bug\n" * ("fails-twice" in TRAITS))
@@ -151,6 +156,8 @@ class Node:
                 f'"role":"{role}","term":1,"commit_index":{index}}}')
 
     def respond(self, path):
+        if self.is_dying:
+            time.sleep(60)
         _, verb, *arguments = path.split("/")
         if verb in ("enable", "disable", "hits"):
             return self.control(verb, *arguments)

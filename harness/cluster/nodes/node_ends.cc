@@ -63,20 +63,15 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
   exit.node = node.name();
   exit.time = clock_();
   exit.status = os::describe_status(wait_status);
-  std::set<std::string> expected_crashes;
   {
     const std::lock_guard lock(mutex_);
     exit.expected = (node.exit_wanted || node.may_end || node.joining) && !os::is_crash(wait_status);
     // Stopping is the right response to a failed write, and abort() is how C and C++ programs panic. There is no time
     // limit, because a crash handler or a core dump can take seconds.
     exit.expected |= WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGABRT && node.may_abort;
-    if (!exit.expected && (!os::is_crash(wait_status) || WTERMSIG(wait_status) == SIGABRT))
-      expected_crashes = node.expected_crashes;
   }
-  constexpr std::size_t longest_stack = 200;
-  for (const std::string& pattern : expected_crashes) {
-    const std::optional<std::string> line = final_crash_line(node.log.last_lines(longest_stack), pattern);
-    if (!line) continue;
+  const bool may_be_failpoint = !exit.expected && (!os::is_crash(wait_status) || WTERMSIG(wait_status) == SIGABRT);
+  if (const auto line = may_be_failpoint ? expected_crash_line(node) : std::nullopt) {
     exit.last_lines = {*line};
     const std::lock_guard lock(mutex_);
     exit.expected = node.awaits_restart = true;
@@ -143,12 +138,6 @@ void NodeProcesses::permit_exit(const nemesis::Node& name, std::string_view why)
     if (!lives || std::exchange(node.may_end, true)) return;
   }
   node.log.mark(fmt::format("from {:.3f} s on {}{}{}", in_seconds(clock_()), node.name(), may_end_mark, why));
-}
-
-void NodeProcesses::expect_crash(const nemesis::Node& name, const std::string& pattern) {
-  Node& node = at(name);
-  if (const std::lock_guard lock(mutex_); !node.expected_crashes.insert(pattern).second) return;
-  node.log.mark(std::string(expected_crash_mark) + pattern);
 }
 
 void NodeProcesses::expect_removal(const nemesis::Node& name) {

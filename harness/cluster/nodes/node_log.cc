@@ -77,6 +77,16 @@ void NodeLog::mark(std::string_view text) const {
   for (const char* name : log_files) append_mark(folder_ / name, text);
 }
 
+NodeLog::Position NodeLog::end() const {
+  flush();
+  return {os::open_file(folder_ / log_files[0]).size(), os::open_file(folder_ / log_files[1]).size()};
+}
+
+void NodeLog::skip_to(const Position& position) {
+  const std::lock_guard lock(mutex_);
+  for (std::size_t i = 0; i < log_files.size(); ++i) begin_[i] = std::max(begin_[i].load(), position[i]);
+}
+
 std::vector<std::string> NodeLog::last_lines(std::size_t at_most) const {
   flush();
   const std::vector<std::string> error = tail(folder_ / standard_error, begin_[1], at_most);

@@ -37,6 +37,10 @@ class NodeLog {
   // panic follow hundreds of lines of stacks.
   std::vector<std::string> last_lines(std::size_t at_most = 20) const;
 
+  using Position = std::array<std::uint64_t, 2>;
+  Position end() const;
+  void skip_to(const Position& position);  // last_lines() then begins no earlier than there
+
  private:
   std::filesystem::path folder_;
   std::array<std::atomic<std::uint64_t>, 2> begin_{};  // for each file: where the present life begins

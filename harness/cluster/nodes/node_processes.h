@@ -201,6 +201,8 @@ class NodeProcesses : public nemesis::Cluster {
   void require_startable(Node& node);
   void watch(Node& node, os::Process process);
   void record_end(Node& node, pid_t pid, int wait_status);
+  std::optional<std::string> expected_crash_line(const Node& node) const;
+  boost::asio::awaitable<void> watch_for_survival(Node& node);
   void tell_end(Node& node, const NodeExit& exit);
   pid_t life_of(const Node& node) const;
   void signal_all_of(const Node& node, int signal) const;

@@ -43,14 +43,6 @@ void NodeProcesses::start(const nemesis::Node& name) {
   launch_one(node);
 }
 
-void NodeProcesses::restart_after_expected_crashes() {
-  const std::lock_guard one_at_a_time(starting_);
-  for (const auto& node : nodes_) {
-    if (const std::lock_guard lock(mutex_); closed_ || node->spare || !node->awaits_restart) continue;
-    launch_one(*node);
-  }
-}
-
 // The caller must hold starting_.
 void NodeProcesses::launch_one(Node& node) {
   require_startable(node);
