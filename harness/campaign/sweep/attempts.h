@@ -30,6 +30,7 @@ struct SweepAttempt {
   std::size_t round = 0;
   std::string context{};      // the part of the class by which other nodes and scripts are compared
   bool hits_subject = false;  // of its script; such attempts come first
+  bool was_tried = false;
 
   bool is_survey() const { return disturbances.back().kind == generate::Disturbance::Kind::none; }
   std::string key() const;  // unique within a sweep

@@ -73,6 +73,29 @@ TEST(SweepAttempts, DisturbAMessageOfEachScriptBeforeASecondOfAny) {
   EXPECT_THAT(scripts, ::testing::ElementsAre(0, 1, 0));
 }
 
+// A campaign sorts again after each survey, when it has tried only ten more attempts.
+TEST(SweepAttempts, GiveEachKindItsTurnsHoweverOftenTheyAreSorted) {
+  std::vector<SweepAttempt> attempts;
+  for (const auto kind : {nemesis::EventKind::file_operation, nemesis::EventKind::message}) {
+    std::vector<nemesis::Point> points;
+    for (char name = 'a'; name <= 'z'; ++name) points.push_back({"F", std::string("sync ") + name, "L"});
+    for (const SweepAttempt& attempt : attempts_on_raftd(kind, points).attempts) attempts.push_back(attempt);
+  }
+  const auto is_kill = [](const SweepAttempt& one) {
+    return one.disturbances.back().kind == generate::Disturbance::Kind::kill;
+  };
+  sort_by_novelty(attempts, 0);
+  const auto expected = std::count_if(attempts.begin(), attempts.begin() + 120, is_kill);
+  ASSERT_GE(expected, 12);
+  for (std::uint64_t seed = 0; seed < 12; ++seed) {
+    sort_by_novelty(attempts, seed);
+    int left = 10;
+    for (SweepAttempt& one : attempts) one.was_tried |= !one.was_tried && left-- > 0;
+  }
+  const auto kills = std::ranges::count_if(attempts, [&](const auto& one) { return one.was_tried && is_kill(one); });
+  EXPECT_LE(std::abs(kills - expected), 6);  // one turn
+}
+
 TEST(ThreadPoints, NameALogLineByTheWordsThatAreTheSameInEveryRun) {
   for (const auto& [line, name] : {std::pair{"12:00:01 n2 won term 7\nnext line", "prints won term"},
                                    {R"({"id":"69d88a3f","msg":"voted"})", "prints id msg voted"},

@@ -127,6 +127,7 @@ std::vector<SweepAttempt> Sweep::attempts_from(const std::vector<SweepAttempt>& 
     activities_[survey.script].points += result->points.size();
     activities_[survey.script].folded += folded;
   }
+  for (SweepAttempt& attempt : all) attempt.was_tried = journal_.find(attempt.key()) != nullptr;
   sort_by_novelty(all, options_.seed);
   return all;
 }
