@@ -6,7 +6,7 @@ ordeal_library(nemesis_inject
           membership/action_injector.cc membership/leadership_transfer.cc membership/reconfiguration.cc membership/transfer_injector.cc disk/corrupt_files.cc disk/disk_filter.cc disk/disk_injector.cc disk/call_memory.cc disk/call_paths.cc disk/mapped_parts.cc disk/node_call.cc disk/node_disk.cc
           disk/disk_decisions.cc disk/disk_syncs.cc network/dns_injector.cc disk/undo_log.cc disk/unsynced_writes.cc clock/vdso.cc
           clock/deadlines.cc clock/exec_tracer.cc clock/node_clock.cc disk/call_listener.cc disk/mapped_copy.cc disk/outside_watch.cc network/packet_tap.cc network/simulated_network.cc
-          disk/disk_points.cc process/thread_points.cc
+          disk/disk_points.cc process/thread_points.cc network/node_sockets.cc network/relay.cc network/relay_stages.cc
   LINK nemesis_plan os)
 target_compile_options(nemesis_inject PRIVATE ${quick_to_compile})  # its time goes to system calls
 # Its machine code is copied into other processes, where nothing is that it could call, and no vector register is free.
@@ -31,7 +31,7 @@ if(ORDEAL_TESTS)
     add_custom_target(clock_teller_go DEPENDS ${PROJECT_BINARY_DIR}/bin/clock_teller_go)
   endif()
 endif()
-ordeal_test(nemesis_inject_test SOURCES clock/clock_patch_test.cc clock/node_clock_test.cc process/crash_loop_injector_test.cc network/impairment_test.cc network/ipv4_packet_test.cc membership/membership_injector_test.cc process/process_injector_test.cc process/starvation_test.cc process/program_seen_test.cc process/upgrade_injector_test.cc network/iptables_rules_test.cc
+ordeal_test(nemesis_inject_test SOURCES clock/clock_patch_test.cc clock/node_clock_test.cc process/crash_loop_injector_test.cc network/impairment_test.cc network/ipv4_packet_test.cc membership/membership_injector_test.cc process/process_injector_test.cc process/starvation_test.cc process/program_seen_test.cc process/upgrade_injector_test.cc network/iptables_rules_test.cc network/relay_test.cc
   disk/corrupt_files_test.cc disk/held_syncs_test.cc disk/node_disk_test.cc disk/outside_watch_test.cc disk/page_cache_test.cc disk/undo_log_test.cc disk/unsynced_writes_test.cc disk/watched_calls_test.cc LINK nemesis_inject
   DEFINE CLOCK_TELLER="$<TARGET_FILE:clock_teller>"
     CLOCK_TELLER_STATIC="$<TARGET_FILE:clock_teller_static>"

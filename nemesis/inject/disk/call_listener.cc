@@ -30,7 +30,8 @@ CallListener::CallListener(Handlers handlers) : handlers_(std::move(handlers)) {
   FilterScope scope{.disk = handlers_.disk_call != nullptr,
                     .exec = handlers_.before_exec != nullptr,
                     .reads = handlers_.with_reads,
-                    .opens = handlers_.observe != nullptr};
+                    .opens = handlers_.observe != nullptr,
+                    .sockets = handlers_.socket_call != nullptr};
   if (simulator::guest::is_active) scope.channel = channel_.emplace().id();
   socket_.write_all({reinterpret_cast<const char*>(&scope), sizeof scope});
   thread_ = std::thread([this] { channel_ ? receive_simulated() : receive(); });
@@ -77,6 +78,8 @@ void CallListener::receive_simulated() {
 }
 
 void CallListener::handle(const seccomp_notif& call) const {
+  if (handlers_.socket_call && call.data.arch == native && std::ranges::count(socket_calls, call.data.nr) > 0)
+    return handlers_.socket_call(call, *this);
   const auto thread = static_cast<pid_t>(call.pid);
   const std::optional<OpenedFile> opened = opened_file_of(thread, call.data);
   if (opened && handlers_.before_open) handlers_.before_open(*opened);
@@ -87,6 +90,17 @@ void CallListener::handle(const seccomp_notif& call) const {
     if (handlers_.disk_call) return handlers_.disk_call(call);
   }
   respond(call.id, 0, /*let_through=*/true);
+}
+
+int CallListener::return_descriptor(std::uint64_t call, const os::Descriptor& descriptor, bool closes_on_exec) const {
+  seccomp_notif_addfd request{};
+  request.id = call;
+  request.srcfd = static_cast<std::uint32_t>(descriptor.get());
+  request.newfd_flags = closes_on_exec ? O_CLOEXEC : 0;
+  const int number = ioctl(listener_.get(), SECCOMP_IOCTL_NOTIF_ADDFD, &request);
+  seccomp_notif_resp response{.id = call, .val = number, .error = 0, .flags = 0};
+  if (number >= 0) ioctl(listener_.get(), SECCOMP_IOCTL_NOTIF_SEND, &response);
+  return number;
 }
 
 bool CallListener::respond(std::uint64_t call, int error, bool let_through) const {

@@ -1,5 +1,5 @@
 // Receives the intercepted system calls of a process and its descendants (disk_filter.h). The kernel allows a process
-// only one listener, so disk faults and clock faults share it. Owns one thread, which calls the handlers.
+// only one listener, so faults of disks, clocks and sockets share it. Owns one thread, which calls the handlers.
 
 #pragma once
 
@@ -24,8 +24,9 @@ class CallListener {
     std::function<void(pid_t thread)> before_exec{};        // execve continues when this returns
     // Sees each call before `disk_call` does. Without that handler, it sees only renames and opens for writing.
     std::function<void(pid_t thread, const seccomp_data&)> observe{};
-    std::function<void(const OpenedFile&)> before_open{};  // only with `observe`
-    bool with_reads = false;                               // only with `disk_call`
+    std::function<void(const OpenedFile&)> before_open{};                          // only with `observe`
+    std::function<void(const seccomp_notif&, const CallListener&)> socket_call{};  // must respond
+    bool with_reads = false;                                                       // only with `disk_call`
   };
 
   explicit CallListener(Handlers handlers);  // throws std::runtime_error
@@ -35,6 +36,8 @@ class CallListener {
   int release_socket() { return child_socket_.release(); }
   // Any thread, also after stop(). False: errno has the reason; ENOENT if the caller was killed or interrupted.
   bool respond(std::uint64_t call, int error, bool let_through) const;
+  // Responds with a copy of the descriptor. Returns the caller's number for it; -1: errno has the reason.
+  int return_descriptor(std::uint64_t call, const os::Descriptor& descriptor, bool closes_on_exec) const;
   void stop();
 
  private:

@@ -41,7 +41,7 @@ constexpr unsigned low_word_of_argument(std::size_t number) {  // both machines 
 constexpr auto load_number = load_word(offsetof(seccomp_data, nr));
 
 struct Program {
-  std::array<sock_filter, 8 + 2 * exec_calls.size() + 8 * watched_calls.size()> code{};
+  std::array<sock_filter, 8 + 2 * (exec_calls.size() + socket_calls.size()) + 8 * watched_calls.size()> code{};
   unsigned short length = 0;
   constexpr void add(sock_filter instruction) { code[length++] = instruction; }
 };
@@ -89,6 +89,11 @@ constexpr Program make_program(FilterScope scope) {
     program.add(unless_equal(static_cast<unsigned>(number), 1));
     program.add(answer(scope.exec || scope.opens ? SECCOMP_RET_USER_NOTIF : SECCOMP_RET_ALLOW));
   }
+  for (const int number : socket_calls) {
+    if (!scope.sockets) break;
+    program.add(unless_equal(static_cast<unsigned>(number), 1));
+    program.add(answer(SECCOMP_RET_USER_NOTIF));
+  }
   // First the rules with conditions, whose calls are mostly let through. For calls that are always let through, the
   // kernel caches the answer and does not run the filter again.
   for (const bool conditional : {true, false})
@@ -129,7 +134,7 @@ int install_disk_filter(int socket) noexcept {
   recv(socket, &scope, sizeof scope, MSG_DONTWAIT);
   Program filter = make_program(scope);
   // A filter that only observes must not disable setuid programs. In the sandbox, CAP_SYS_ADMIN suffices for it.
-  const bool injects = scope.disk || scope.exec;
+  const bool injects = scope.disk || scope.exec || scope.sockets;
   if (injects && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return errno;
   const sock_fprog program{.len = filter.length, .filter = filter.code.data()};
   if (simulator::guest::is_active) {  // the simulator must know when a thread waits, so it relays the calls
@@ -147,7 +152,7 @@ int install_disk_filter(int socket) noexcept {
   if (listener < 0 && errno == EINVAL && injects) {
     listener = syscall(__NR_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER, &program);
   }
-  if (listener < 0) return scope.disk ? errno : 0;
+  if (listener < 0) return scope.disk || scope.sockets ? errno : 0;
   const int error = send_descriptor(socket, static_cast<int>(listener));
   close(static_cast<int>(listener));
   return error;
@@ -173,10 +178,14 @@ std::string why_no_disk_filter() {
   const int status = os::Process::fork([&] { return install_disk_filter(theirs.get()); }).wait();
   if (status == 0) return "";
   const int error = WIFEXITED(status) ? WEXITSTATUS(status) : EINTR;
+  if (error == EBUSY) {
+    return "this process already has a seccomp listener, and Linux allows only one; run outside of the program that "
+           "installed it, which in WSL2 is mirrored networking";
+  }
   return fmt::format(
-      "seccomp user notification is unavailable: {}{}; use Linux 5.5 or later, and start a container with "
+      "seccomp user notification is unavailable: {}; use Linux 5.5 or later, and start a container with "
       "--security-opt seccomp=unconfined",
-      std::strerror(error), error == EBUSY ? " (this process already runs under a seccomp supervisor)" : "");
+      std::strerror(error));
 }
 
 }  // namespace ordeal::nemesis

@@ -15,6 +15,7 @@ struct FilterScope {
   bool exec = false;   // without `disk`, a failure to install the filter is ignored: clock faults report what they miss
   bool reads = false;  // only with `disk`
   bool opens = false;  // all opens, executions and renames; alone, it is ignored before Linux 5.19
+  bool sockets = false;      // the calls that create, bind and connect sockets (network/node_sockets.h)
   std::int64_t channel = 0;  // in a simulation, where the calls go
 };
 

@@ -129,6 +129,7 @@ inline constexpr std::array watched_calls = {
 };
 
 // Intercepted for clock faults.
+inline constexpr std::array<int, 4> socket_calls{__NR_socket, __NR_bind, __NR_listen, __NR_connect};
 inline constexpr std::array exec_calls{__NR_execve, __NR_execveat};
 
 }  // namespace ordeal::nemesis

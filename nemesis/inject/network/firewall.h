@@ -41,7 +41,7 @@ struct RuleSet {
 class Firewall {
  public:
   virtual ~Firewall() = default;
-  virtual std::string name() const = 0;  // "nftables", "iptables" or "simulator"
+  virtual std::string name() const = 0;  // "nftables", "iptables", "simulator" or "relay"
   // Both are atomic.
   virtual void add(const RuleSet& rules) = 0;
   virtual void remove(const RuleSet& rules) = 0;
@@ -55,7 +55,7 @@ inline FirewallChoice chosen_firewall = FirewallChoice::automatic;  // set it be
 
 // The descriptor of the namespace must outlive the firewall.
 
-// Follows `chosen_firewall`, except in a simulation.
+// Follows `chosen_firewall`, except in a simulation and with a Relay.
 std::unique_ptr<Firewall> sandbox_firewall(int network_namespace);
 // On a host, rules go into the chains of rules_for_host(), where its administrator can see them.
 std::unique_ptr<Firewall> iptables_firewall(int network_namespace, bool on_host);

@@ -25,6 +25,7 @@
 #include "nemesis/inject/network/firewall.h"
 #include "nemesis/inject/network/link_counters.h"
 #include "nemesis/inject/network/namespace_visit.h"
+#include "nemesis/inject/network/relay.h"
 #include "nemesis/inject/network/simulated_network.h"
 #include "os/log.h"
 #include "os/netlink.h"
@@ -306,12 +307,14 @@ class CountingTable : NftTable {
 
 LinkCounters count_packets(int network_namespace, const std::vector<std::string>& sources) {
   if (simulator::guest::is_active) return simulated_counters(network_namespace, sources);
+  if (Relay* const relay = Relay::active()) return relay->counters(network_namespace, sources);
   const NamespaceVisit visit(network_namespace, "the node");
   return [table = std::make_shared<CountingTable>(sources)] { return table->read(); };
 }
 
 std::unique_ptr<Firewall> sandbox_firewall(int network_namespace) {
   if (simulator::guest::is_active) return simulated_firewall(network_namespace);
+  if (Relay* const relay = Relay::active()) return relay->firewall(network_namespace);
   try {
     if (chosen_firewall != FirewallChoice::iptables)
       return in_namespace(network_namespace, "the node", [] { return std::make_unique<Nftables>(); });

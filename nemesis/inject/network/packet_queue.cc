@@ -15,6 +15,7 @@
 
 #include <system_error>
 #include "nemesis/inject/network/namespace_visit.h"
+#include "nemesis/inject/network/relay.h"
 #include "nemesis/inject/network/simulated_network.h"
 #include "os/netlink.h"
 
@@ -130,6 +131,7 @@ bool KernelQueue::deliver(Packet packet) {
 
 std::unique_ptr<PacketQueue> open_packet_queue(int network_namespace, const std::string& node, std::uint16_t queue) {
   if (simulator::guest::is_active) return simulated_queue(network_namespace, queue);
+  if (Relay* const relay = Relay::active()) return relay->queue(network_namespace, queue);
   return std::make_unique<KernelQueue>(network_namespace, node, queue);
 }
 

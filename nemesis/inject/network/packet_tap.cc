@@ -14,6 +14,7 @@
 #include <stdexcept>
 
 #include "nemesis/inject/network/namespace_visit.h"
+#include "nemesis/inject/network/relay.h"
 #include "nemesis/inject/network/simulated_network.h"
 #include "os/descriptor.h"
 
@@ -82,6 +83,7 @@ class KernelTap final : public PacketTap {
 
 std::unique_ptr<PacketTap> open_packet_tap(int network_namespace, const std::string& node, TapOptions options) {
   if (simulator::guest::is_active) return simulated_tap(network_namespace, options);
+  if (Relay* const relay = Relay::active()) return relay->tap(network_namespace, options);
   const NamespaceVisit visit(network_namespace, node);
   return std::make_unique<KernelTap>(node, options);
 }

@@ -1,0 +1,62 @@
+#include "nemesis/inject/network/node_sockets.h"
+
+#include <sys/socket.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+
+#include "nemesis/inject/disk/call_memory.h"
+#include "nemesis/inject/disk/node_call.h"
+#include "nemesis/inject/network/ipv4_packet.h"
+#include "nemesis/inject/network/socket_name.h"
+
+namespace ordeal::nemesis {
+
+NodeSockets::NodeSockets(Relay& relay, const std::string& address)
+    : relay_(relay), address_(ipv4_number(address.c_str())) {}
+
+void NodeSockets::handle(const seccomp_notif& call, const CallListener& listener) {
+  // A copy must not keep the port of a closed socket.
+  std::erase_if(copies_, [](const auto& entry) { return link_target(entry.second.link) != entry.first; });
+  if (call.data.nr == SYS_socket) return create(call, listener);
+  const std::string link = proc_descriptor(static_cast<pid_t>(call.pid), low_word(call.data.args[0]));
+  const auto copy = copies_.find(link_target(link).value_or(""));
+  std::optional<int> error;
+  if (copy != copies_.end()) {
+    if (call.data.nr != SYS_listen) error = bind_or_connect(call, copy->second.socket.get());
+    if (call.data.nr != SYS_bind && error != ECONNREFUSED) copies_.erase(copy);  // a refused socket may try again
+  }
+  listener.respond(call.id, error.value_or(0), /*let_through=*/!error);
+}
+
+void NodeSockets::create(const seccomp_notif& call, const CallListener& listener) {
+  const int family = low_word(call.data.args[0]), type = low_word(call.data.args[1]);
+  const bool is_tcp =
+      (family == AF_INET || family == AF_INET6) && (type & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) == SOCK_STREAM;
+  os::Descriptor socket(is_tcp ? ::socket(family, type | SOCK_CLOEXEC, low_word(call.data.args[2])) : -1);
+  const pid_t process = is_tcp ? process_of(static_cast<pid_t>(call.pid)) : 0;  // the thread may end first
+  const int theirs = socket.is_open() ? listener.return_descriptor(call.id, socket, (type & SOCK_CLOEXEC) != 0) : -1;
+  if (theirs < 0) {
+    listener.respond(call.id, is_tcp ? errno : 0, /*let_through=*/!is_tcp);
+    return;
+  }
+  const std::string name = link_target(proc_descriptor(::getpid(), socket.get())).value_or("");
+  copies_[name] = {std::move(socket), proc_descriptor(process, theirs)};
+}
+
+std::optional<int> NodeSockets::bind_or_connect(const seccomp_notif& call, int socket) {
+  SocketName given;
+  const std::size_t size = std::min<std::size_t>(static_cast<socklen_t>(call.data.args[2]), sizeof(sockaddr_in6));
+  if (!read_memory(static_cast<pid_t>(call.pid), call.data.args[1], given.storage(), size)) return std::nullopt;
+  const std::optional<SocketAddress> address = given.address();
+  if (!address) return std::nullopt;
+  const bool binds = call.data.nr == SYS_bind;
+  if (!binds && address->ip != address_ && relay_.serves(address->ip))
+    return relay_.connect(socket, address_, address->ip, address->port);
+  if (address->ip != INADDR_ANY && address->ip != INADDR_LOOPBACK) return std::nullopt;
+  const SocketName own({address_, address->port}, given.family());
+  if ((binds ? ::bind : ::connect)(socket, own.get(), own.size()) == 0) return 0;
+  return errno == EINVAL ? std::nullopt : std::optional(errno);  // such as a socket that is only for IPv6
+}
+
+}  // namespace ordeal::nemesis
