@@ -180,6 +180,18 @@ struct Process::Child {
     throw std::system_error(error.code().value(), std::generic_category(), "cannot watch a child process");
   }
 
+  ~Child() { signal_when_closed(0); }
+
+  // When one end of a pipe is closed, the kernel signals the owner of the other end. Either may be closed first.
+  void signal_when_closed(pid_t owner) const {
+    if (!lifeline) return;
+    for (const int end : {lifeline->read_end.get(), lifeline->write_end.get()}) {
+      ::fcntl(end, F_SETOWN, owner);
+      ::fcntl(end, F_SETSIG, SIGKILL);
+      ::fcntl(end, F_SETFL, O_ASYNC);
+    }
+  }
+
   bool is_reaped() {
     const std::lock_guard lock(mutex);
     return !bp::process_is_running(status);
@@ -188,6 +200,7 @@ struct Process::Child {
   std::shared_ptr<boost::asio::io_context> context = context_of_thread();
   int pidfd;  // owned by the handle
   std::optional<bp::process_handle> handle;
+  std::optional<Pipe> lifeline;
   std::recursive_mutex mutex;  // guards `status`
   int status = W_STOPCODE(0);  // Boost.Process takes a stopped child for running
 };
@@ -197,6 +210,8 @@ Process::Process(std::unique_ptr<Child> child) : child_(std::move(child)) {}
 // After the delegation, an exception runs the destructor.
 Process::Process(const Command& command) : Process(std::make_unique<Child>(Launcher(command).launch())) {
   log_debug("process {} started: {}", pid(), command_text(command));
+  if (command.group_dies_with_parent) child_->lifeline.emplace();
+  child_->signal_when_closed(-pid());
   if (!command.at_first_instruction) return;
   const std::string& program = command.arguments.front();
   if (const int status = wait(); !WIFSTOPPED(status)) throw_failure(program, {"was killed before it started", ESRCH});

@@ -27,6 +27,7 @@ struct Command {
   int input = -1, output = -1, errors = -1;          // the standard streams; -1: /dev/null
   bool own_session = true;                           // keeps the terminal's Ctrl-C away from the child
   bool dies_with_thread = false;                     // the kernel kills the child when the calling thread ends
+  bool group_dies_with_parent = false;  // the kernel kills the child's process group when this process is killed
   // Runs in the child just before exec, in the parent's memory, so it may only make system calls. Returns nullptr, or a
   // string literal that describes the failure, with the reason in errno.
   std::function<const char*()> before_exec{};
