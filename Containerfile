@@ -1,9 +1,9 @@
 # An image with ordeal and raftd. It has not been tried with a container engine.
 #
 #   podman build --tag ordeal .
-#   podman run --rm --privileged --volume "$PWD:/work" ordeal run quickstart
+#   podman run --rm --volume "$PWD:/work" ordeal run quickstart
 #
-# ordeal creates namespaces and mounts /proc, which a container may do only with --privileged.
+# Add --privileged for namespaces, which isolate the nodes and which deterministic mode needs.
 
 FROM debian:12 AS build
 COPY . /src

@@ -31,6 +31,7 @@ nav:
       - guides/nightly-and-ci.md
       - guides/github-and-gitlab.md
       - guides/coverage.md
+      - guides/restricted-machines.md
       - guides/remote-hosts.md
       - guides/troubleshooting.md
   - Concepts:

@@ -93,13 +93,14 @@ class Quickstart(unittest.TestCase):
         self.mock("df", "echo ' 300'")
         self.assertNotIn("cmake", self.expect(1, "only 300 MiB are free"))
 
-    def test_a_missing_sandbox_gets_its_remedy_before_anything_is_installed(self):
+    def test_a_missing_sandbox_gets_its_remedy_first_and_then_a_run(self):
         self.mock("unshare", "exit 1")
         for setting, remedy in [("user/max_user_namespaces=0", "user.max_user_namespaces=15000"),
                                 ("kernel/unprivileged_userns_clone=0", "unprivileged_userns_clone=1"),
                                 ("kernel/apparmor_restrict_unprivileged_userns=1", "unprivileged_userns=0"),
                                 ("", "--privileged")]:
-            self.assertNotRegex(self.expect(255, remedy, SETTING=setting, MISSING="ccache"), "cmake|apt-get")
+            output = self.expect(0, "run configs/quickstart.yaml", SETTING=setting)
+            self.assertLess(output.index(remedy), output.index("jobs:"))
 
     def test_the_compilers_fit_into_the_memory(self):
         for machine, jobs in [({}, 16), ({"GIB": "8"}, 3), ({"GIB": "1"}, 1), ({"CGROUP_LIMIT": str(6 << 30)}, 2),

@@ -38,6 +38,7 @@ DIMENSIONS = {
     "captures": [False, True],
     "alarm": ["store_1 lost an entry", {"matches": "store_1 .* entry"}],  # store_1 is also a password
     "workload": ["built-in", "built-in", "verifier", "history"],
+    "isolation": ["required", "none"],  # only in real time
 }
 
 
@@ -71,6 +72,7 @@ BOUNDS = {"recovery": {"within": "3s"}, "availability": {"within": "2s"}}
 
 class Project(unittest.TestCase):
     """A directory with the server, a launcher and a target file."""
+    environment = {}
 
     def setUp(self):
         self.enterContext(self.new_project())
@@ -120,16 +122,19 @@ class Project(unittest.TestCase):
         return "campaign", self.save("night", {"plans": entries, "seeds": [1], "jobs": 1, "explain": "no", "replays": 0,
                                                "deterministic": True, "keep": {"free": "1MiB"}, **keys})
 
-    def start(self, *arguments):
+    def start(self, *arguments, **options):
         has_target = arguments[0] in ("run", "scenario", "campaign") and arguments[1] != "merge"
+        has_target &= not any(argument.startswith("--target") for argument in arguments)
         return subprocess.Popen([ORDEAL, *arguments, *["--target=./target.yaml"] * has_target], cwd=self.root,
-                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+                                env={**os.environ, **self.environment}, stdout=subprocess.PIPE,
+                                stderr=subprocess.STDOUT, text=True, **options)
 
     def expect(self, code, *arguments, says=""):
         process = self.start(*arguments)
         output = process.communicate()[0]
         self.assertIn(process.returncode, code if isinstance(code, tuple) else (code,), output)
         self.assertRegex(" ".join(output.split()), says or ".")
+        return output
 
     def simulate(self, code, test, says=""):
         self.expect(code, "run" if "plan" in test else "scenario", test, "--deterministic", "--seed=1", says=says)
@@ -176,6 +181,7 @@ class Property(Project):
     def check(self, case):
         traits = [case.keys] + [case.defect, case.later] * case.is_broken
         code = int(case.is_broken)
+        self.environment = {"ORDEAL_ISOLATION": "required" if case.clock == "simulated" else case.isolation}
         self.build(*traits)
         self.describe(case)
         test = self.expose(case)

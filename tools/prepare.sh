@@ -27,7 +27,8 @@ check_sandbox() {
   else
     remedy="If this is a container, start it with --privileged; otherwise run with sudo."
   fi
-  echo "ordeal cannot start a cluster here, because it cannot create namespaces ($error)." >&2
+  echo "warning: this machine allows no namespaces ($error)." >&2
+  echo "  The nodes will share its network, and deterministic mode is unavailable. To get namespaces:" >&2
   echo "  $remedy" >&2
   return 1
 }

@@ -10,6 +10,7 @@
 #include "harness/campaign/ledger.h"
 #include "harness/campaign/sweep/sweep.h"
 #include "harness/cluster/builds/build_files.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/logs/log_marks.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"
@@ -66,6 +67,30 @@ std::set<std::filesystem::path> unsupported_scenarios(const Target& target,
     files.emplace(growth_scenario);
   if (target.test) files.emplace(sweep_scenario);
   return files;
+}
+
+// Removes the shipped plans and scenarios that this machine cannot run. Those of the user fail with the reason.
+void leave_out_unavailable(Campaign& campaign, const std::function<void(const std::string&)>& print) {
+  if (machine_gaps().empty()) return;
+  Target target = load_target(campaign.builds.front().target.empty() ? Plan().target : campaign.builds.front().target,
+                              config_directory());
+  const std::vector<script::Scenario> shipped = load_shipped_scenarios(target);
+  const std::set<std::filesystem::path> never_supported = unsupported_scenarios(target, shipped);
+  target.gaps = machine_gaps();
+  const std::set<std::filesystem::path> unsupported = unsupported_scenarios(target, shipped);
+  const auto is_unavailable = [&](const nemesis::FaultSpec& fault) {
+    return !why_unavailable(fault, target.gaps).empty();
+  };
+  std::vector<CampaignPlan> kept = campaign.plans;
+  const std::size_t left_out = std::erase_if(kept, [&](const CampaignPlan& entry) {
+    if (entry.is_scenario) return unsupported.contains(entry.file) && !never_supported.contains(entry.file);
+    const Plan plan = load_plan(entry.file, entry.set);
+    return is_shipped(entry.file) && plan.hosts.empty() && !plan.nemesis.faults.empty() &&
+           std::ranges::all_of(plan.nemesis.faults, is_unavailable);
+  });
+  if (left_out == 0 || kept.empty()) return;
+  campaign.plans = std::move(kept);
+  print(fmt::format("skipping {} whose faults this machine lacks; see `ordeal doctor`", counted(left_out, "test")));
 }
 
 // The target never served, or it failed after a system call that the simulator lacks.
@@ -187,6 +212,7 @@ void leave_out_unsupported(Campaign& campaign, const std::function<void(const st
   }
   std::set<std::string> targets;
   for (const BuildRecipe& build : campaign.builds) targets.insert(build.target);
+  if (!campaign.deterministic) leave_out_unavailable(campaign, print);
   if (targets.contains("")) return;  // the scenarios then run on raftd, and each plan on its own target
   std::map<std::filesystem::path, std::size_t> refusals;
   std::vector<Target> loaded;

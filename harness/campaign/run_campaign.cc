@@ -140,6 +140,7 @@ class LocalCampaign {
   // False: the run needs the simulator, as when it stalls a thread.
   bool repeat_in_real_time(RunSpec run, const RunOutcome& outcome) try {
     require_points(run.test.script, /*is_simulated=*/false);
+    require_machine_for(run.test.script);
     options_.say(fmt::format("repeating run {} in real time, because its simulation did not finish: {}", run.id,
                              outcome.reason));
     scheduler_.move_to_real_time(run.id);
@@ -149,7 +150,7 @@ class LocalCampaign {
     fs::remove(run.directory.native() + ".log");
     repeats_.emplace(run.id, run);
     return true;
-  } catch (const ConfigError&) {
+  } catch (const std::runtime_error&) {
     return false;
   }
 

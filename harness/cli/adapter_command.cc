@@ -10,6 +10,7 @@
 #include "harness/cli/subcommands.h"
 #include "harness/cluster/adapter/adapter_check.h"
 #include "harness/cluster/adapter/adapter_program.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/guarded_sandbox.h"
 #include "harness/run/process/program.h"
@@ -61,7 +62,7 @@ Action declare_adapter(CLI::App& app) {
   // It runs in a sandbox, so that everything that the adapter starts ends with it.
   return [command, check_app] {
     for (const std::string& word : check_app->remaining()) command->push_back(word);
-    return run_in_guarded_sandbox([&] { return check_and_tell(*command); });
+    return run_in_guarded_sandbox([&] { return check_and_tell(*command); }, network_for(Target()));
   };
 }
 

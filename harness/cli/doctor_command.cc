@@ -1,18 +1,22 @@
 // `ordeal doctor`: what a run can use on this machine, and how to get what is missing.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
+#include <boost/json/value_from.hpp>
 #include <memory>
 
 #include "harness/cli/subcommands.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/cluster/sandbox/sandbox.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/program.h"
+#include "harness/spec/target/abilities.h"
 
 namespace ordeal::harness {
 namespace {
@@ -23,7 +27,8 @@ void print_probes_json(const std::vector<Probe>& probes) {
     list.push_back(boost::json::object{
         {"what", probe.what}, {"works", probe.works}, {"detail", probe.detail}, {"cure", probe.cure}});
   }
-  fmt::print("{}\n", boost::json::serialize(boost::json::object{{"probes", list}}));
+  fmt::print("{}\n", boost::json::serialize(boost::json::object{
+                         {"probes", list}, {"missing", boost::json::value_from(missing_features(machine_gaps()))}}));
 }
 
 void print_probes_text(const std::vector<Probe>& probes) {
@@ -34,13 +39,23 @@ void print_probes_text(const std::vector<Probe>& probes) {
   }
 }
 
+void print_consequences() {
+  if (machine_gaps().empty()) return;
+  fmt::print("\nRuns in real time will lack: {}.\n", fmt::join(missing_features(machine_gaps()), ", "));
+  if (!machine_gaps().contains(Facility::namespaces)) return;
+  fmt::print(
+      "Without namespaces, the nodes are ordinary processes that share the network of this machine.\n"
+      "raftd runs that way by itself; for another target, pass `--isolation optional`.\n");
+}
+
 int examine(bool json) {
   const std::vector<Probe> probes = probe_machine();
   if (json) {
     print_probes_json(probes);
   } else {
     print_probes_text(probes);
-    if (std::ranges::all_of(probes, &Probe::works)) print_next({"run", "quickstart"});
+    print_consequences();
+    if (std::ranges::none_of(probes, &Probe::crashed)) print_next({"run", "quickstart"});
   }
   return static_cast<int>(std::ranges::all_of(probes, &Probe::works) ? ExitCode::valid : ExitCode::harness_failure);
 }

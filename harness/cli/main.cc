@@ -17,6 +17,7 @@
 #include "harness/cli/subcommands.h"
 #include "harness/cli/unknown_word.h"
 #include "harness/cli/version_text.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/record/results/exit_code.h"
@@ -143,6 +144,9 @@ constexpr GlobalFlag log_level_flag{"--log-level", "ORDEAL_LOG_LEVEL", "info",
 constexpr GlobalFlag firewall_flag{"--firewall", "ORDEAL_FIREWALL", "auto",
                                    "Firewall for partitions and packet faults on this machine",
                                    nemesis::firewall_names};
+constexpr GlobalFlag isolation_flag{"--isolation", "ORDEAL_ISOLATION", "auto",
+                                    "Whether the nodes need namespaces; `auto` does without them only for raftd",
+                                    isolation_names};
 
 void limit_flags_to_one_argument(CLI::App& app) {
   for (CLI::Option* option : app.get_options()) {
@@ -174,6 +178,7 @@ int parse_and_run(int argc, char** argv, const std::optional<std::string>& first
   }
   log_level_flag.declare(app);
   firewall_flag.declare(app);
+  isolation_flag.declare(app);
   if (first_error) limit_flags_to_one_argument(app);
   try {
     app.parse(argc, argv);
@@ -191,6 +196,7 @@ int parse_and_run(int argc, char** argv, const std::optional<std::string>& first
     return printable_lines(without_middle(without_credentials(text), 4000));
   });
   nemesis::chosen_firewall = firewall_flag.chosen<nemesis::FirewallChoice>();
+  chosen_isolation = isolation_flag.chosen<Isolation>();
   for (const auto& [command, action] : actions) {
     if (command->parsed()) return action();
   }

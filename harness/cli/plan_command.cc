@@ -42,8 +42,8 @@ int check_plans(const PlanFlags& flags) {
   const std::optional<std::uint64_t> seed = flags.seed ? flags.seed : plan.seed;
   const Test test = TestImporter().load(
       {.name = file, .binary = flags.binary, .seed = seed.value_or(1), .overrides = flags.overrides});
-  const NodeSetup setup = setup_for(test.script, test.target.target, test.build);
-  if (test.settings().hosts.empty()) require_mechanisms(setup.mechanisms);
+  setup_for(test.script, test.target.target, test.build);  // rejects a missing image or upgrade
+  if (test.settings().hosts.empty()) require_machine_for(test.script);
   fmt::print("{}", to_yaml(seed ? test.settings() : plan));
   std::fflush(stdout);
   os::log_info(

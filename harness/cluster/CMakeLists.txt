@@ -15,7 +15,7 @@ harness_library(cluster
     probes/probe_result.cc probes/reported_status.cc probes/resource_usage.cc probes/run_sampler.cc
     probes/target_actions.cc probes/target_control.cc probes/traffic_capture.cc
     protocols/command_connection.cc protocols/grpc_connection.cc protocols/resp.cc protocols/stream_connection.cc
-    sandbox/init.cc sandbox/network.cc sandbox/private_home.cc sandbox/probe.cc sandbox/refusal.cc
+    sandbox/init.cc sandbox/isolation.cc sandbox/network.cc sandbox/private_home.cc sandbox/probe.cc sandbox/refusal.cc
     sandbox/root_filesystem.cc sandbox/sandbox.cc sandbox/shared_loopback.cc
   BUSY
     adapter/adapter.cc adapter/adapter_check.cc adapter/adapter_client.cc adapter/adapter_dialogue.cc

@@ -4,17 +4,16 @@
 
 #include <algorithm>
 #include <string>
+#include <tuple>
 #include <variant>
 
 #include "harness/cluster/builds/find_binary.h"
 #include "harness/cluster/builds/image.h"
-#include "harness/cluster/probes/probe_cache.h"
-#include "harness/cluster/sandbox/sandbox.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/script/scenario.h"
-#include "nemesis/inject/clock/clock_patch.h"
-#include "nemesis/inject/disk/disk_filter.h"
+#include "harness/spec/target/abilities.h"
 #include "nemesis/plan/schedule.h"
 
 namespace ordeal::harness {
@@ -27,7 +26,7 @@ nemesis::NemesisSpec possible_faults(const script::Script& script) {
   nemesis::NemesisSpec all = script.settings.nemesis;
   for (const script::Step& step : script.steps) {
     if (const auto* inject = std::get_if<script::Inject>(&step.action)) {
-      all.faults.push_back(nemesis::entry_of({.fault = inject->fault, .when = inject->when}, {}));
+      all.faults.push_back(script::entry_of(*inject));
     } else if (const auto* trigger = trigger_in(step)) {
       all.faults.push_back({.what = nemesis::PauseSpec(), .when = *trigger});  // a pause itself needs nothing
     }
@@ -125,21 +124,20 @@ void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, co
   }
 }
 
+void require_machine_for(const script::Script& script) {
+  for (const nemesis::FaultSpec& fault : possible_faults(script).faults) {
+    if (const std::string why = why_unavailable(fault, machine_gaps()); !why.empty()) throw std::runtime_error(why);
+  }
+}
+
 void require_mechanisms(const Mechanisms& mechanisms) {
-  const auto require = [&](Mechanism mechanism, const std::string& faults, auto why_unavailable) {
-    if (!mechanisms.contains(mechanism)) return;
-    cached_probe(faults, {}, [&] {
-      if (const std::string why = why_unavailable(); !why.empty())
-        throw SandboxError(faults + " faults are unavailable", why);
-      return "available";
-    });
-  };
-  require(Mechanism::clocks, "clock", nemesis::why_no_clock_control);
-  require(Mechanism::disks, "disk", nemesis::why_no_disk_filter);
-  require(Mechanism::packets, "packet", [] {
-    const Probe queue = probe_packets();
-    return queue.works ? "" : queue.detail + "; " + queue.cure;
-  });
+  constexpr std::tuple<Mechanism, Facility, const char*> rows[]{{Mechanism::clocks, Facility::clocks, "clock"},
+                                                                {Mechanism::disks, Facility::disks, "disk"},
+                                                                {Mechanism::packets, Facility::packets, "packet"}};
+  for (const auto& [mechanism, facility, faults] : rows) {
+    if (mechanisms.contains(mechanism) && machine_gaps().contains(facility))
+      throw SandboxError(fmt::format("{} faults are unavailable", faults), machine_gaps().at(facility));
+  }
 }
 
 }  // namespace ordeal::harness

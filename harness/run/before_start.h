@@ -20,7 +20,10 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
 // not have, or contains faults that the plan does not name, for which nothing would be prepared.
 void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, const std::string& file);
 
-// Tries out each mechanism. Throws SandboxError, which says what helps.
+// Throws std::runtime_error, with a hint, if this machine cannot inject one of the script's faults in real time.
+void require_machine_for(const script::Script& script);
+
+// Likewise for the agent on a host, which knows only the mechanisms.
 void require_mechanisms(const Mechanisms& mechanisms);
 
 // Throws ConfigError if the script waits for points that such a run cannot see.

@@ -124,14 +124,15 @@ std::unique_ptr<nemesis::Injector> ClusterSession::make_injector() {
 
 bool ClusterSession::start() {
   const Plan& plan = options_.plan;
-  const auto& [command, started, build, wants_pcap] = options_.origin;
+  const auto& [command, started, build, wants_pcap, missing] = options_.origin;
   ask(simulator::guest::StartClock{recorder_.now().count()});
   recorder_.record(run_began_event({.seed = plan.seed.value(),
                                     .started = started,
                                     .command = command,
                                     .build = build,
                                     .zero_unix = std::chrono::system_clock::now().time_since_epoch() - recorder_.now(),
-                                    .firewall = options_.uses_firewall ? firewall_of(network_.get()) : ""}));
+                                    .firewall = options_.uses_firewall ? firewall_of(network_.get()) : "",
+                                    .missing = missing}));
   if (network_) {
     sampler_ =
         std::make_unique<RunSampler>(network_->nodes(), options_.folder.path(), [this] { return recorder_.now(); });

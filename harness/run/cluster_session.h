@@ -45,6 +45,7 @@ struct RunOrigin {
   std::string started;  // UTC
   Build build;
   bool records_packets;
+  std::vector<std::string> missing{};  // as in Results
 };
 RunOrigin origin_of(const Target& target, const std::filesystem::path& binary, const std::string& command);
 

@@ -7,6 +7,7 @@
 #include <chrono>
 
 #include "checker/pipeline/check_kind.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/directory/test_files.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/run/before_start.h"
@@ -17,6 +18,7 @@
 #include "harness/run/sandboxed_run.h"
 #include "harness/run/simulated_run.h"
 #include "harness/spec/schema/shell_word.h"
+#include "harness/spec/target/abilities.h"
 #include "harness/text/quantities.h"
 #include "os/log.h"
 
@@ -57,8 +59,13 @@ EndedRun attempt_test(const Test& test, const RunOptions& options) {
   require_points(test.script, simulates);
   const NodeSetup setup =
       setup_for(simulates ? without_unscheduled_faults(test.script) : test.script, target, test.build);
-  if (plan.hosts.empty() && !simulates) require_mechanisms(setup.mechanisms);  // each host checks its own
+  const SandboxNetwork network = !plan.hosts.empty() ? SandboxNetwork::of_machine
+                                 : simulates         ? SandboxNetwork::own
+                                                     : network_for(target, test.build);
+  const bool uses_this_machine = plan.hosts.empty() && !simulates;  // each host checks its own
+  if (uses_this_machine) require_machine_for(test.script);
   RunOrigin origin = origin_of(with_setup(target, plan, setup), test.build, test.command);
+  if (uses_this_machine) origin.missing = missing_features(machine_gaps());
   add_credentials(credentials_of_document(parse_document(test.target.yaml, "target.yaml")));
   const Hosts hosts = connect_hosts(plan, test.target.yaml, setup);
   const RunDirectory folder = store_test(test, options);
@@ -78,8 +85,7 @@ EndedRun attempt_test(const Test& test, const RunOptions& options) {
     return simulates ? run_simulated(folder, test, {input, std::string(options.ordeal_version)}, cluster)
                      : cluster(folder, [] {});
   };
-  return {folder.path(),
-          run_in_sandbox_with_log(folder, inside, hosts.empty() ? SandboxNetwork::own : SandboxNetwork::of_machine)};
+  return {folder.path(), run_in_sandbox_with_log(folder, inside, network)};
 }
 
 bool only_missed_a_state(const RunOutcome& outcome) {

@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/directory/test_files.h"
 #include "harness/run/cluster_session.h"
 #include "harness/run/load/load.h"
@@ -177,6 +178,7 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
   plan.duration = 5s;  // for a replay
   const NodeSetup setup = setup_for({.settings = plan}, slow.target, binary);
   const Target target = with_setup(slow.target, plan, setup);
+  const SandboxNetwork network = hosts.empty() ? network_for(target, binary) : SandboxNetwork::of_machine;
   const Hosts connected = connect_hosts(plan, slow.yaml, setup);
   const RunDirectory folder = RunDirectory::create_at(directory);
   const std::filesystem::path result_file = folder.path() / "calibration.yaml";
@@ -204,7 +206,6 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
     check_and_report({.plan = plan, .target = target, .folder = folder});
     return 0;
   };
-  const auto network = connected.empty() ? SandboxNetwork::own : SandboxNetwork::of_machine;
   if (run_in_sandbox_with_log(folder, inside, network) != 0) return {};
   return parse_calibration(read_file(result_file), result_file.string());
 }

@@ -99,7 +99,8 @@ class SandboxedRun {
     if (!commands.has_failed() && can_finish()) await_calm();
     enter("verifying");
     commands.verify(can_finish);
-    if (!steps_hold || commands.has_failed() || !can_finish() || (test_.policy.stops_at_crash && session_.lost_a_node()))
+    if (!steps_hold || commands.has_failed() || !can_finish() ||
+        (test_.policy.stops_at_crash && session_.lost_a_node()))
       session_.recorder().record(stage_event(stage::failed));
   }
 

@@ -13,6 +13,7 @@
 #include "harness/cluster/nodes/cluster_error.h"
 #include "harness/cluster/nodes/node_log.h"
 #include "harness/cluster/nodes/opened_files.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/directory/coverage_environment.h"
 #include "harness/record/directory/sparse_file.h"
 #include "harness/record/history/open_sink.h"
@@ -156,6 +157,8 @@ void require_simulation_of(const script::Script& script) {
   }
   if (const std::string why = simulator::why_unavailable(); !why.empty())
     throw std::runtime_error("deterministic mode is unavailable: " + why);
+  if (const std::string& why = why_no_namespaces(); !why.empty())
+    throw std::runtime_error("deterministic mode needs namespaces: " + why);
 }
 
 int run_simulated(const RunDirectory& folder, const Test& test, const SimulationRecord& start,

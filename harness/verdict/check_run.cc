@@ -70,6 +70,7 @@ void tell_stages(const RunStages& stages, const HistoryDigest& digest, Results& 
     results.build = stages.began->build;
     results.zero_unix = stages.began->zero_unix;
     results.firewall = stages.began->firewall;
+    results.missing = stages.began->missing;
   }
   results.ended = digest.end();
   results.load_began = stages.load_began.value_or(std::chrono::nanoseconds(0));

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/run/before_start.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"
@@ -101,7 +102,12 @@ Test TestImporter::load_from_plan(TestRequest request) {
   if (is_open || is_on_another || plan.value_bytes > 0)
     ask_adapter(subject(plan.target, request.binary, /*may_measure=*/false, plan.hosts).target.target);
   const Subject& tested = subject(plan.target, request.binary, is_open, plan.hosts);
-  const Target& target = tested.target.target;
+  Target target = tested.target.target;
+  // A swarm adapts to the machine, as does a shipped plan in a campaign or without namespaces. Other plans fail.
+  const bool has_shipped_faults = is_shipped(path) && !sets(overrides, "nemesis.faults");
+  if (!request.deterministic && plan.hosts.empty() &&
+      (plan.nemesis.swarm || (has_shipped_faults && (request.is_in_suite || !why_no_namespaces().empty()))))
+    target.gaps = machine_gaps();
 
   // The plan names the target, and the target determines the plan's defaults, so the plan is parsed twice.
   plan = parse_plan(yaml, path, with_supported_size(overrides, plan, target), pace_of(target));
@@ -112,7 +118,8 @@ Test TestImporter::load_from_plan(TestRequest request) {
   draw_open_choices(plan, target);
   std::vector<std::string> notes;
   if (is_on_another && !target.test && !sets(overrides, "workload")) leave_out_cas(plan, target, notes);
-  if (is_on_another && !sets(overrides, "nemesis.faults")) leave_out_excluded_faults(plan, target, notes);
+  if ((is_on_another || !target.gaps.empty()) && !sets(overrides, "nemesis.faults"))
+    leave_out_excluded_faults(plan, target, notes);
   for (const std::string& note : notes) {
     if (printed_.insert(path + note).second) os::log_info("{}: {}", quotable_path(request.name), note);
   }

@@ -2,7 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "harness/batch/import/test_importer.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/generate/growth_script.h"
@@ -52,20 +55,28 @@ const ScenarioFile& TestImporter::scenario_file(const std::string& name, const s
   return scenarios_.at(key);
 }
 
-TestImporter::Subject& TestImporter::scenario_subject(const TestRequest& request) {
+// Generators and the suite of shipped scenarios adapt to the machine. A scenario that the user names fails instead.
+TestImporter::Subject TestImporter::scenario_subject(const TestRequest& request) {
   require_abilities(subject(target_of(request), request.binary, /*may_measure=*/false).target.target);
-  return subject(target_of(request), request.binary, request.is_in_suite || names_generator(request));
+  Subject tested = subject(target_of(request), request.binary, request.is_in_suite || names_generator(request));
+  const bool is_on_hosts = std::ranges::any_of(request.overrides, [](auto& one) { return one.starts_with("hosts="); });
+  if (request.deterministic || is_on_hosts || machine_gaps().empty()) return tested;
+  if (names_generator(request) ||
+      (request.is_in_suite &&
+       is_shipped(find_named_file(request.name, {config_directory() / "scenarios"}, "scenario"))))
+    tested.target.target.gaps = machine_gaps();
+  return tested;
 }
 
 Test TestImporter::validate(const TestRequest& request) {
   if (!names_generator(request)) return load(request);
-  const Subject& tested = scenario_subject(request);
+  const Subject tested = scenario_subject(request);
   return {.target = tested.target, .build = tested.build};
 }
 
 script::Script TestImporter::preview(const TestRequest& request) {
   if (!names_generator(request)) return load(request).script;
-  const Target& target = scenario_subject(request).target.target;
+  const Target target = scenario_subject(request).target.target;
   const std::uint64_t seed = request.seed.value();
   script::Script script = request.name == growth_scenario  ? generate::growth_script(seed, target)
                           : request.name == theme_scenario ? generate::theme_script(seed, target)
@@ -85,7 +96,7 @@ Test TestImporter::load_from_scenario(TestRequest request) {
   if (!request.schedule.empty())
     throw ConfigError("--schedule: a scenario generates no schedule that could be replaced; write the faults as steps");
   request.target = target_of(request);
-  const Subject& tested = scenario_subject(request);
+  const Subject tested = scenario_subject(request);
   const std::string& target_name = tested.target.target.name;
   Test test{.target = tested.target, .build = tested.build};
   if (names_generator(request)) {

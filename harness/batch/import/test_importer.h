@@ -45,7 +45,7 @@ class TestImporter {
   Test load_from_scenario(TestRequest request);
   static std::string repeat_command(const TestRequest& request, const Subject& tested);
   const ScenarioFile& scenario_file(const std::string& name, const std::string& target_name);
-  Subject& scenario_subject(const TestRequest& request);
+  Subject scenario_subject(const TestRequest& request);
   Subject& subject(const std::string& target, const std::string& binary, bool may_measure,
                    const std::vector<std::string>& hosts = {});
 

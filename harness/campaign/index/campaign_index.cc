@@ -289,6 +289,7 @@ void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std:
     for (const auto& [f, counts] : results->operations) {
       cover(Covered::operations, f, counts.ok + counts.fail + counts.info, counts.ok);
     }
+    for (const std::string& feature : results->missing) cover(Covered::missing, feature, 1, 0);
     for (const CoveragePoint& seen : results->coverage.situations) {
       if (seen.visible) cover(Covered::situations, seen.name, seen.times, seen.times > 0 ? 1 : 0);
       for (const auto& [fault, times] : seen.under) {

@@ -101,7 +101,13 @@ struct CampaignTally {
 };
 
 // These numbers are stored in the index, and must not change.
-enum class Covered : std::uint8_t { operations = 0, faults = 1, situations = 2, situations_under_faults = 3 };
+enum class Covered : std::uint8_t {
+  operations = 0,
+  faults = 1,
+  situations = 2,
+  situations_under_faults = 3,
+  missing = 4
+};
 
 // How often something occurred during a night. `with_effect` counts, of an operation, how often it returned ok; of a
 // situation, in how many runs it came up. One under a kind of fault is called by both: "leader-struck/pause".

@@ -14,6 +14,7 @@
 #include "harness/campaign/build_identity.h"
 #include "harness/campaign/summary/regressions.h"
 #include "harness/campaign/sweep/campaign_sweeps.h"
+#include "harness/text/escape.h"
 
 namespace ordeal::harness {
 namespace {
@@ -183,6 +184,8 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
   night.failures = groups_of(runs, known, today);
   sort_out_known(known, today, index, night);
   night.faults = index.coverage(campaign.id, Covered::faults);
+  for (const CoverageRow& row : index.coverage(campaign.id, Covered::missing))
+    night.missing.push_back(valid_utf8(row.what));
   night.operations = index.coverage(campaign.id, Covered::operations);
   count_situations(index, night);
   for (const BehaviorKind kind : {BehaviorKind::log_template, BehaviorKind::interruption}) {

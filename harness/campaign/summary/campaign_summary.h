@@ -65,7 +65,8 @@ struct CampaignSummary {
   std::vector<std::string> inconclusive_builds{};  // builds that have runs, none of which passed or failed
   std::vector<Problem> recorded_problems{};        // outcome_of() adds those that follow from the runs
   std::vector<AvoidedFeature> avoided{};
-  std::vector<PlanTally> plans{};  // those with the most failed runs first
+  std::vector<std::string> missing{};  // as in Results, of any run
+  std::vector<PlanTally> plans{};      // those with the most failed runs first
   std::vector<SweepPage> sweeps{};
   std::string next_command{};  // set by the caller that knows the store (campaign_report.h)
 

@@ -90,6 +90,8 @@ std::string headline_with(const CampaignSummary& night, std::string (*quote)(con
   if (fresh == 0 && problems.empty() && is_too_short(night)) text += "; too short to mean much";
   if (const std::vector<std::string> kinds = never_worked(night); !kinds.empty())
     text += "; never worked: " + quote(for_terminal(fmt::to_string(fmt::join(kinds, ", "))));
+  if (!night.missing.empty())
+    text += "; missing on this machine: " + quote(for_terminal(fmt::to_string(fmt::join(night.missing, ", "))));
   return text;
 }
 
@@ -326,6 +328,7 @@ std::string to_json(const CampaignSummary& night) {
                         {"exit_code", static_cast<int>(outcome.code)},
                         {"headline", headline(night)},
                         {"never_worked", json::value_from(never_worked(night))},
+                        {"missing", json::value_from(night.missing)},
                         {"problems", std::move(problems)},
                         {"started", night.campaign.started},
                         {"seed", night.campaign.seed},

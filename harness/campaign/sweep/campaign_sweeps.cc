@@ -15,7 +15,8 @@ CampaignSweeps open_sweeps(const Campaign& campaign, SweepOptions options) {
     for (const auto& [build, fit] : plan.fits) {
       if (plan.file != sweep_scenario || !fit.can_simulate) continue;
       TestRequest request = fit.source.request;
-      request.seed = 0;  // the same scripts in every campaign, so that each continues the one before
+      request.seed = 0;              // the same scripts in every campaign, so that each continues the one before
+      request.deterministic = true;  // so what the machine lacks in real time does not matter
       const Test test = fit.source.load(request);
       options.owner = fmt::format("{}-build-{}", campaign.name, build + 1);
       sweeps.try_emplace(build, SweepSubject{test, generate::short_scripts(test.seed(), test.target.target)}, options);

@@ -14,6 +14,7 @@
 #include "harness/cluster/nodes/node_description.h"
 #include "harness/cluster/probes/probe_cache.h"
 #include "harness/cluster/sandbox/init.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/text/sha256.h"
@@ -68,10 +69,12 @@ ReportedVersion ask_version(const Target& target, const std::filesystem::path& b
   const Image image = target.image ? load_image(binary, *target.image) : Image{.entrypoint = {binary.native()}};
   if (target.image && !in_own_network()) {  // an image can be mounted only in a sandbox
     const os::Descriptor result = os::memory_file();
-    const int failed = run_in_sandbox([&] {
-      const ReportedVersion reported = ask_version(target, binary);
-      return result.write_all(reported.version + reported.why_not) && reported.why_not.empty() ? 0 : 1;
-    });
+    const int failed = run_in_sandbox(
+        [&] {
+          const ReportedVersion reported = ask_version(target, binary);
+          return result.write_all(reported.version + reported.why_not) && reported.why_not.empty() ? 0 : 1;
+        },
+        network_for(target));
     const std::string text = result.read_at(0, result.size());
     return failed == 0 ? ReportedVersion{text, ""}
                        : ReportedVersion{"", "the version probe failed in the image: " + text};

@@ -6,6 +6,7 @@
 #include <cstdlib>
 
 #include "harness/cluster/builds/container.h"
+#include "harness/cluster/sandbox/init.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/record/logs/log_limit.h"
 #include "harness/record/logs/log_marks.h"
@@ -19,7 +20,8 @@ namespace {
 namespace fs = std::filesystem;
 
 // Scripts use this path without quotes, and the run directory may be on a file system without execute permission.
-constexpr const char* stop_faults_program = "/run/ordeal-stop-faults";
+constexpr const char* stop_faults_program =
+    "/run/ordeal-stop-faults";  // only a sandbox with namespaces has its own /run
 constexpr std::string_view stop_faults_script = R"(#!/bin/sh
 case "$1" in '' | *[!0-9.]*) echo "usage: $0 SECONDS" >&2; exit 2 ;; esac
 request={}/$$
@@ -33,8 +35,9 @@ CommandSite::CommandSite(const Target& target, const NodeProcesses& cluster)
     : variables_(cluster.variables(cluster.nodes().front())) {
   for (const fs::path& directory : {scratch_, directory_ / "quiet"}) fs::create_directories(directory);
   log_ = os::open_file(directory_ / standard_output, O_WRONLY | O_CREAT | O_APPEND);
-  write_file(stop_faults_program, fmt::format(stop_faults_script, shell_word(directory_ / "quiet")));
-  fs::permissions(stop_faults_program, fs::perms::owner_all);
+  const fs::path stop_faults = loopback_subnet().empty() ? stop_faults_program : directory_ / "stop-faults";
+  write_file(stop_faults, fmt::format(stop_faults_script, shell_word(directory_ / "quiet")));
+  fs::permissions(stop_faults, fs::perms::owner_all);
   std::vector<std::string> endpoints;
   for (const nemesis::Node& node : cluster.serving_nodes()) endpoints.push_back(cluster.endpoint(node));
   environment_ = {{"ORDEAL_ENDPOINTS", fmt::to_string(fmt::join(endpoints, ","))},
@@ -42,7 +45,7 @@ CommandSite::CommandSite(const Target& target, const NodeProcesses& cluster)
                   {"ORDEAL_SCRATCH", scratch_},
                   {"ORDEAL_STOP_FILE", directory_ / "stop"},
                   {"ANTITHESIS_OUTPUT_DIR", directory_},
-                  {"ANTITHESIS_STOP_FAULTS", stop_faults_program},
+                  {"ANTITHESIS_STOP_FAULTS", stop_faults},
                   {"PYTHONUNBUFFERED", "1"}};  // or a command that hangs would show no output
   for (const auto& [name, value] : target.test->environment) environment_[name] = substitute(value, variables_);
   if (target.test->image) mount_image(*target.test->image, cluster);

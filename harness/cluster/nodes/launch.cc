@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "harness/cluster/builds/container.h"
+#include "harness/cluster/sandbox/init.h"
 #include "harness/cluster/sandbox/private_home.h"
 #include "nemesis/inject/disk/disk_filter.h"
 
@@ -32,6 +33,7 @@ os::Process launch(os::Command command, const SandboxNode& node, int disk_socket
   // Entering a mount namespace resets the working directory.
   const std::string directory =
       home < 0 ? "" : (std::filesystem::current_path() / std::exchange(command.directory, {})).native();
+  command.group_dies_with_parent = !loopback_subnet().empty();  // in case init is killed together with the harness
   command.before_exec = [&]() -> const char* {
     if (home >= 0 && ::setns(home, CLONE_NEWNS) != 0) return "cannot enter the private home directory";
     if (home >= 0 && ::chdir(directory.c_str()) != 0) return "cannot change to its working directory";

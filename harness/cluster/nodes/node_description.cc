@@ -7,6 +7,8 @@
 #include "harness/cluster/builds/container.h"
 #include "harness/cluster/builds/find_binary.h"
 #include "harness/cluster/nodes/cluster_error.h"
+#include "harness/cluster/sandbox/init.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/cluster/sandbox/private_home.h"
 #include "harness/spec/target/loopback_section.h"
 
@@ -126,6 +128,7 @@ std::vector<NodeDescription> describe_nodes(const Target& target, const std::vec
     node.executable = find_executable(own, substitute(own.command[0], variables), program);
     node.variables = variables;
     node.endpoint = substitute(own.endpoint, variables);
+    if (!loopback_subnet().empty()) require_free_port(node.sandbox, node.endpoint);
   }
   return descriptions;
 }

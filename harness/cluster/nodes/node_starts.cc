@@ -12,9 +12,11 @@
 #include "harness/cluster/nodes/node_life.h"
 #include "harness/cluster/nodes/opened_files.h"
 #include "harness/cluster/nodes/process_table.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/directory/coverage_environment.h"
 #include "harness/record/logs/sanitizer_reports.h"
 #include "harness/record/logs/sdk_assertions.h"
+#include "nemesis/inject/network/node_sockets.h"
 #include "os/process.h"
 #include "simulator/guest/guest.h"
 
@@ -27,6 +29,10 @@ int NodeProcesses::Node::intercept_calls(bool for_clocks, bool with_reads) {
   if (!simulator::guest::is_active)  // the simulator reports them itself
     handlers.before_open =
         std::bind_front(&OpenedFiles::before_open, OpenedFiles(description.folder.parent_path().parent_path()));
+  if (nemesis::Relay* const relay = nemesis::Relay::active(); relay != nullptr && can_relay()) {
+    handlers.socket_call = std::bind_front(&nemesis::NodeSockets::handle,
+                                           std::make_shared<nemesis::NodeSockets>(*relay, description.sandbox.address));
+  }
   handlers.with_reads = outside->begin_life() || with_reads;
   if (disk) return disk->begin_life(handlers);
   // The simulator relays all calls on files or none, and each relayed call takes virtual time.

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "harness/cluster/sandbox/init.h"
 #include "simulator/guest/guest.h"
 
 namespace ordeal::harness {
@@ -15,6 +16,10 @@ std::vector<os::TaskStat> read_process_table() {
   std::vector<os::TaskStat> table;
   for (const pid_t pid : os::ids_in("/proc"))
     if (const auto entry = os::read_stat(fmt::format("/proc/{}/stat", pid))) table.push_back(*entry);
+  if (loopback_subnet().empty()) return table;
+  // Without a PID namespace, the ID of a node that has ended may pass to any process of the machine.
+  const std::vector<pid_t> own = live_processes_of(::getppid(), table);
+  std::erase_if(table, [&](const os::TaskStat& entry) { return !std::ranges::binary_search(own, entry.pid); });
   return table;
 }
 
@@ -24,7 +29,7 @@ bool has_in_environment(pid_t process, const std::string& assignment) {
 
 std::vector<pid_t> daemons_of(const std::filesystem::path& folder, const std::vector<os::TaskStat>& table) {
   const std::string variable = fmt::format("{}={}", node_mark, folder.native());
-  const pid_t reaper = simulator::guest::is_active ? ::getppid() : 1;
+  const pid_t reaper = simulator::guest::is_active || !loopback_subnet().empty() ? ::getppid() : 1;
   std::vector<pid_t> daemons;
   for (const os::TaskStat& entry : table) {
     if (entry.parent != reaper || entry.pid == ::getpid() || entry.is_zombie()) continue;

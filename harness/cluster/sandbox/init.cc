@@ -19,13 +19,18 @@
 #include <string>
 
 #include "harness/cluster/sandbox/refusal.h"
+#include "nemesis/inject/network/socket_name.h"
 #include "os/descriptor.h"
 #include "os/log.h"
+#include "os/procfs.h"
 
 namespace ordeal::harness {
 namespace {
 
 bool own_network = false;
+std::string claimed_subnet;
+
+constexpr int supervisor_ended = SIGUSR1;  // without namespaces, init must outlive the supervisor to clean up
 
 // Thrown when a step of the setup fails. Never leaves init.
 struct StepFailed {
@@ -49,6 +54,12 @@ void map_user(const InitStart& start) {
   check(write_text("/proc/self/gid_map", "0 " + std::to_string(start.gid) + " 1\n"), SandboxStep::map_user);
 }
 
+// Without that file there is nothing to mount over. If the overlay fails too, only the nodes' names do not resolve.
+void add_missing_hosts_file() {
+  if (access("/etc/hosts", F_OK) == 0 || mkdir("/run/etc", 0755) != 0) return;
+  if (write_text("/run/etc/hosts", "", O_CREAT)) mount("overlay", "/etc", "overlay", 0, "lowerdir=/run/etc:/etc");
+}
+
 void make_mounts() {
   check(mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0, SandboxStep::make_mounts_private);
   check(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0, SandboxStep::mount_proc);
@@ -58,7 +69,39 @@ void make_mounts() {
   check(write_text("/run/hosts", "127.0.0.1 localhost\n::1 ip6-localhost\n10.77.0.254 ordeal\n", O_CREAT | O_EXCL),
         SandboxStep::write_hosts);
   check(chmod("/run/hosts", 0644) == 0, SandboxStep::write_hosts);  // independent of the umask
-  check(mount("/run/hosts", "/etc/hosts", nullptr, MS_BIND, nullptr) == 0, SandboxStep::bind_hosts);
+  add_missing_hosts_file();
+  check(mount("/run/hosts", "/etc/hosts", nullptr, MS_BIND, nullptr) == 0 || errno == ENOENT, SandboxStep::bind_hosts);
+}
+
+// A bound port is a lock that the kernel releases when the last process of the run has ended. Starting from the process
+// ID keeps consecutive runs apart, whose closed connections linger.
+void claim_subnet() {
+  constexpr std::uint16_t lock_port = 47077;
+  constexpr std::uint32_t subnets = 254 << 8;
+  const int lock = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  for (std::uint32_t tried = 0;; ++tried) {
+    const std::uint32_t number = 256 + (static_cast<std::uint32_t>(getpid()) + tried) % subnets;
+    const nemesis::SocketName name({IN_LOOPBACKNET << 24 | number << 8 | 254, lock_port}, AF_INET);
+    claimed_subnet = "127." + std::to_string(number >> 8) + "." + std::to_string(number & 255) + ".";
+    if (bind(lock, name.get(), name.size()) == 0) return;
+    check(errno == EADDRINUSE && tried < subnets, SandboxStep::claim_addresses);
+  }
+}
+
+// Init is a subreaper, so each descendant becomes its child in the end. The ID of a child is not reused before it is
+// reaped, so no other process can be hit.
+void kill_descendants() {
+  do {
+    for (const pid_t process : os::ids_in("/proc")) {
+      const auto status = os::read_stat("/proc/" + std::to_string(process) + "/stat");
+      if (status && status->parent == getpid()) kill(process, SIGKILL);
+    }
+  } while (waitpid(-1, nullptr, 0) > 0);
+}
+
+[[noreturn]] void end_sandbox(int code) {
+  if (!claimed_subnet.empty()) kill_descendants();  // otherwise the kernel does
+  _exit(code);
 }
 
 void raise_loopback() {
@@ -77,7 +120,8 @@ bool supervisor_is_gone(int pipe_end) {
 
 // noexcept: an exception from `inside` must not unwind into the frames that init shares with the supervisor.
 [[noreturn]] void be_harness(const InitStart& start, const std::function<int()>& inside) noexcept {
-  own_network = start.own_network;
+  own_network = start.network == SandboxNetwork::own;
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
   close(start.report);
   close(start.supervisor_lives);
   prctl(PR_SET_NAME, "ordeal");
@@ -93,25 +137,32 @@ bool supervisor_is_gone(int pipe_end) {
 
 // Waits for the harness to end. Also collects all other children, which are orphans of the sandbox.
 [[noreturn]] void watch(pid_t harness) {
-  const sigset_t watched = watched_signals();
+  sigset_t watched = watched_signals();
+  sigaddset(&watched, supervisor_ended);
   for (;;) {
     int signal_number = 0;
     sigwait(&watched, &signal_number);
+    if (signal_number == supervisor_ended) end_sandbox(128 + SIGKILL);
     if (signal_number != SIGCHLD) {
       kill(harness, signal_number);
       continue;
     }
     int status = 0;
     for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;)
-      if (ended == harness) _exit(exit_code_of(status));
+      if (ended == harness) end_sandbox(exit_code_of(status));
   }
 }
 
 pid_t set_up(const InitStart& start, const std::function<int()>& inside) {
-  if (start.user_namespace) map_user(start);
-  make_mounts();
-  check(sethostname("ordeal", 6) == 0, SandboxStep::set_host_name);
-  if (start.own_network) raise_loopback();
+  if (start.network == SandboxNetwork::loopback) {
+    check(prctl(PR_SET_CHILD_SUBREAPER, 1) == 0, SandboxStep::start_harness);
+    claim_subnet();
+  } else {
+    if (start.user_namespace) map_user(start);
+    make_mounts();
+    check(sethostname("ordeal", 6) == 0, SandboxStep::set_host_name);
+    if (start.network == SandboxNetwork::own) raise_loopback();
+  }
   const pid_t harness = fork();
   check(harness >= 0, SandboxStep::start_harness);
   if (harness == 0) be_harness(start, inside);
@@ -133,7 +184,11 @@ int exit_code_of(int wait_status) {
 
 void be_init(const InitStart& start, const std::function<int()>& inside) {
   prctl(PR_SET_NAME, "ordeal-init");
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  sigset_t awaited;
+  sigemptyset(&awaited);
+  sigaddset(&awaited, supervisor_ended);
+  sigprocmask(SIG_BLOCK, &awaited, nullptr);
+  prctl(PR_SET_PDEATHSIG, start.network == SandboxNetwork::loopback ? supervisor_ended : SIGKILL);
   if (supervisor_is_gone(start.supervisor_lives)) _exit(128 + SIGKILL);  // it had ended before the call of prctl
   setsid();
   pid_t harness = 0;
@@ -150,6 +205,10 @@ void be_init(const InitStart& start, const std::function<int()>& inside) {
 
 bool in_own_network() {
   return own_network;
+}
+
+const std::string& loopback_subnet() {
+  return claimed_subnet;
 }
 
 }  // namespace ordeal::harness

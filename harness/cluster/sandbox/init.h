@@ -6,6 +6,9 @@
 #include <sys/types.h>
 
 #include <functional>
+#include <string>
+
+#include "harness/cluster/sandbox/sandbox.h"
 
 namespace ordeal::harness {
 
@@ -13,7 +16,7 @@ namespace ordeal::harness {
 struct InitStart {
   int supervisor_lives = -1;  // read end of a pipe whose write end only the supervisor has; EOF: the supervisor is gone
   int report = -1;            // if a step fails, init writes a Refusal here; it closes this when the harness runs
-  bool own_network = true;
+  SandboxNetwork network = SandboxNetwork::own;
   bool user_namespace = false;  // maps uid and gid to 0
   uid_t uid = 0;
   gid_t gid = 0;
@@ -32,5 +35,7 @@ int exit_code_of(int wait_status);
 // True in the harness and in processes that it forks, if the network is the sandbox's own. Keeps Network from changing
 // that of the machine.
 bool in_own_network();
+// Likewise, in a sandbox without namespaces: the start of its addresses, such as "127.8.31.". Otherwise it is empty.
+const std::string& loopback_subnet();
 
 }  // namespace ordeal::harness

@@ -24,6 +24,7 @@
 #include "harness/cluster/sandbox/sandbox.h"
 #include "harness/cluster/sandbox/shared_loopback.h"
 #include "nemesis/inject/network/namespace_visit.h"
+#include "nemesis/inject/network/relay.h"
 #include "os/netlink.h"
 #include "simulator/guest/guest.h"
 
@@ -111,12 +112,21 @@ void write_names(const std::vector<SandboxNode>& nodes) {
 }  // namespace
 
 std::string Network::harness_address() {
-  return "10.77.0.254";
+  return loopback_subnet().empty() ? "10.77.0.254" : loopback_subnet() + "254";
 }
 
 Network::Network(int node_count) {
-  assert(in_own_network());  // never change the network of the machine itself
   assert(node_count >= 1 && node_count <= max_subnet_nodes);
+  if (!loopback_subnet().empty()) {
+    std::vector<std::string> addresses;
+    for (int index = 0; index < node_count; ++index) {
+      addresses.push_back(loopback_subnet() + std::to_string(index + 1));
+      nodes_.push_back({fmt::format("n{}", index + 1), addresses.back(), nemesis::Relay::handle_of(index)});
+    }
+    relay_ = std::make_shared<nemesis::Relay>(addresses);
+    return;
+  }
+  assert(in_own_network());  // never change the network of the machine itself
   try {
     forbid_ipv6_on_new_links();
     // Clients that connect for each request would otherwise run out of ports within a minute.
@@ -149,6 +159,7 @@ Network::Network(int node_count) {
 Network::Network(int node_count, const std::map<std::string, std::map<std::string, std::uint16_t>>& loopback_ports)
     : Network(node_count) {
   if (loopback_ports.empty()) return;
+  assert(in_own_network());
   std::map<std::uint16_t, std::string> owners;
   for (const SandboxNode& node : nodes_)
     for (const auto& [name, port] : loopback_ports.at(node.name)) owners[port] = node.address;
@@ -172,7 +183,8 @@ Network::Network(int node_count, const std::map<std::string, std::map<std::strin
 int enter_node(const SandboxNode& node) noexcept {
   if (setns(node.network_namespace, CLONE_NEWNET) != 0) return errno;
   if (unshare(CLONE_NEWUTS | CLONE_NEWNS) != 0) return errno;
-  if (!node.hosts.empty() && mount(node.hosts.c_str(), "/etc/hosts", nullptr, MS_BIND, nullptr) != 0) return errno;
+  if (!node.hosts.empty() && mount(node.hosts.c_str(), "/etc/hosts", nullptr, MS_BIND, nullptr) != 0 && errno != ENOENT)
+    return errno;
   return sethostname(node.name.c_str(), node.name.size()) == 0 ? 0 : errno;
 }
 

@@ -15,6 +15,7 @@
 #include <chrono>
 #include <cstring>
 #include <functional>
+#include <optional>
 #include <system_error>
 #include <thread>
 
@@ -24,6 +25,7 @@
 #include "nemesis/inject/clock/clock_patch.h"
 #include "nemesis/inject/disk/disk_filter.h"
 #include "nemesis/inject/network/firewall.h"
+#include "nemesis/inject/network/node_sockets.h"
 #include "nemesis/inject/network/packet_delays.h"
 #include "nemesis/inject/process/process_state.h"
 #include "os/process.h"
@@ -49,13 +51,13 @@ std::string result_of(const ProbeAttempt& attempt) {
 }
 
 // Runs the attempt in a child process, which may change its namespaces.
-Probe in_child(const std::string& what, const ProbeAttempt& attempt, bool sandboxed = false) {
+Probe in_child(const std::string& what, const ProbeAttempt& attempt, std::optional<SandboxNetwork> sandbox = {}) {
   try {
     const os::Descriptor result = os::memory_file();
     const auto report = [&](const ProbeAttempt& action) { return result.write_all(result_of(action)) ? 0 : 1; };
     os::Process child = os::Process::fork([&] {
       try {
-        return sandboxed ? run_in_sandbox([&] { return report(attempt); }) : report(attempt);
+        return sandbox ? run_in_sandbox([&] { return report(attempt); }, *sandbox) : report(attempt);
       } catch (const SandboxError& error) {
         return report([&]() -> std::string { throw error; });
       }
@@ -72,7 +74,7 @@ Probe in_child(const std::string& what, const ProbeAttempt& attempt, bool sandbo
 }
 
 Probe in_sandbox(const std::string& what, const ProbeAttempt& attempt) {
-  return in_child(what, attempt, /*sandboxed=*/true);
+  return in_child(what, attempt, SandboxNetwork::own);
 }
 
 bool may_create_namespaces_itself() {
@@ -134,6 +136,7 @@ std::string try_network() {
   const TestLink link;
   addrinfo *found = nullptr, hints{};
   hints.ai_family = AF_INET;
+  if (access("/etc/hosts", F_OK) != 0) return "sent a packet from n1 to n2; without /etc/hosts, they have no names";
   if (getaddrinfo("n2", nullptr, &hints, &found) != 0)
     throw SandboxError("the name n2 does not resolve", "/etc/nsswitch.conf needs a line `hosts: files dns`");
   freeaddrinfo(found);
@@ -198,7 +201,42 @@ std::string try_queue() {
   return "NFQUEUE held and released a packet, so packet faults work (netem is not needed)";
 }
 
+// A child connects to a port of n2. Only through the relay does that connection come from the address of n1.
+std::string try_relay() {
+  try_disk_filter();
+  const Network network(2);
+  const SandboxNode &n1 = network.nodes()[0], &n2 = network.nodes()[1];
+  sockaddr_in address = address_of(n2), peer{};
+  address.sin_port = 0;
+  socklen_t size = sizeof address;
+  const os::Descriptor server(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  if (bind(server.get(), reinterpret_cast<sockaddr*>(&address), size) == 0) listen(server.get(), 1);
+  getsockname(server.get(), reinterpret_cast<sockaddr*>(&address), &size);
+  nemesis::NodeSockets sockets(*nemesis::Relay::active(), n1.address);
+  nemesis::CallListener listener({.socket_call = std::bind_front(&nemesis::NodeSockets::handle, &sockets)});
+  const os::Descriptor filter(listener.release_socket());
+  const pid_t child = fork();
+  if (child == 0) {
+    nemesis::install_disk_filter(filter.get());
+    _exit(connect(socket(AF_INET, SOCK_STREAM, 0), reinterpret_cast<sockaddr*>(&address), size));
+  }
+  waitpid(child, nullptr, 0);
+  const os::Descriptor accepted(accept4(server.get(), reinterpret_cast<sockaddr*>(&peer), &size, SOCK_CLOEXEC));
+  if (peer.sin_addr.s_addr != address_of(n1).sin_addr.s_addr)
+    throw SandboxError("a test connection did not pass through the relay",
+                       "it needs Linux 5.9 or later, and the system call process_vm_readv");
+  return "relayed a TCP connection from n1 to n2";
+}
+
 }  // namespace
+
+Probe probe_sandbox() {
+  return in_sandbox("sandbox", [] { return std::string("starts and exits cleanly"); });
+}
+
+Probe probe_relay() {
+  return in_child("relay without namespaces", try_relay, SandboxNetwork::loopback);
+}
 
 Probe probe_packets() {
   return in_sandbox("queue of packets in a node", try_queue);
@@ -219,13 +257,14 @@ std::vector<Probe> probe_machine() {
                           Kind{"network namespace", CLONE_NEWNET}, Kind{"UTS namespace", CLONE_NEWUTS},
                           Kind{"IPC namespace", CLONE_NEWIPC}})
     probes.push_back(in_child(kind.what, [&] { return try_namespaces(kind.flag, user_namespace); }));
-  probes.push_back(in_sandbox("sandbox", [] { return std::string("starts and exits cleanly"); }));
+  const bool has_sandbox = probes.emplace_back(probe_sandbox()).works;
   probes.push_back(in_sandbox("network of nodes", try_network));
   probes.push_back(in_sandbox("iptables in a node", try_firewall));
   probes.push_back(in_child("starvation of a node", try_starvation));
   probes.push_back(in_child("faults of clocks", try_clocks));
   probes.push_back(in_child("faults of disks", try_disk_filter));
   probes.push_back(probe_packets());
+  if (!has_sandbox) probes.push_back(probe_relay());
   return probes;
 }
 

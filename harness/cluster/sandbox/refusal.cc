@@ -34,6 +34,8 @@ std::string refused_step(const Refusal& refusal) {
       return "bring up the loopback interface";
     case SandboxStep::start_harness:
       return "start the harness process";
+    case SandboxStep::claim_addresses:
+      return "bind an address in 127.0.0.0/8";
   }
   return "?";
 }
@@ -50,7 +52,7 @@ std::optional<std::string> forbidding_limit(const SysctlReader& sysctl, bool use
 std::string refusal_hint(const Refusal& refusal, const SysctlReader& sysctl) {
   const bool user = refusal.user_namespace;
   const std::string or_sudo = user ? ", or run with sudo" : "";
-  if (refusal.step == SandboxStep::bind_hosts && refusal.error == ENOENT) return "create it: sudo touch /etc/hosts";
+  if (refusal.step == SandboxStep::claim_addresses) return "the loopback interface must be up: ip link set lo up";
   if (refusal.error == ENOSPC && refusal.step == SandboxStep::create_namespaces) {
     const auto limit = forbidding_limit(sysctl, user);
     if (limit) return fmt::format("sudo sysctl -w {}=15000{}", *limit, or_sudo);

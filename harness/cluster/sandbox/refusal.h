@@ -22,6 +22,7 @@ enum class SandboxStep : std::int32_t {
   set_host_name,
   raise_loopback,
   start_harness,
+  claim_addresses,
 };
 
 // Reads a sysctl such as "kernel.unprivileged_userns_clone"; nullopt: this kernel does not have it.

@@ -52,10 +52,10 @@ TEST(Refusal, NamesTheStepTheReasonAndWhatHelps) {
        {{"kernel.unprivileged_userns_clone", "1"}, {"kernel.apparmor_restrict_unprivileged_userns", "0"}},
        "sandbox: cannot mount /proc: Operation not permitted; if this is a container, start it with --privileged; "
        "otherwise run with sudo"},
-      {{SandboxStep::bind_hosts, ENOENT, false},
+      {{SandboxStep::claim_addresses, EADDRNOTAVAIL, false},
        {},
-       "sandbox: cannot mount the private hosts file over /etc/hosts: No such file or directory; create it: sudo touch "
-       "/etc/hosts"},
+       "sandbox: cannot bind an address in 127.0.0.0/8: Cannot assign requested address; the loopback interface must "
+       "be up: ip link set lo up"},
       {{SandboxStep::start_harness, EAGAIN, false},
        {},
        "sandbox: cannot start the harness process: Resource temporarily unavailable; run `ordeal doctor` to test each "

@@ -63,6 +63,7 @@ pid_t clone_init(bool& user_namespace, SandboxNetwork network) {
   const unsigned long namespaces =
       CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC | (network == SandboxNetwork::own ? CLONE_NEWNET : 0);
   user_namespace = false;
+  if (network == SandboxNetwork::loopback) return clone_into(0);
   pid_t init = clone_into(namespaces);
   if (init < 0 && errno == EPERM) {
     user_namespace = true;
@@ -113,7 +114,7 @@ int run_in_sandbox(const std::function<int()>& inside, SandboxNetwork network) {
   std::fflush(nullptr);  // otherwise the harness would write buffered output a second time
   InitStart start{.supervisor_lives = supervisor_lives.read_end.get(),
                   .report = report.write_end.get(),
-                  .own_network = network == SandboxNetwork::own,
+                  .network = network,
                   .uid = geteuid(),
                   .gid = getegid(),
                   .signal_mask = signals.mask_before()};

@@ -28,6 +28,10 @@
 #include <vector>
 #include "os/descriptor.h"
 
+namespace ordeal::nemesis {
+class Relay;
+}
+
 namespace ordeal::harness {
 
 // Thrown when the machine refuses. what() says why, and which sysctl, package or sudo helps.
@@ -44,7 +48,9 @@ class SandboxError : public std::runtime_error {
 
 // of_machine: the sandbox keeps the network of this machine, for runs on other hosts and for the agents there. Then
 // only processes and mounts are private, and no Network may be made.
-enum class SandboxNetwork { own, of_machine };
+// loopback: there are no namespaces at all. The nodes get addresses in a part of 127.0.0.0/8 that no other run uses,
+// and init kills its descendants itself.
+enum class SandboxNetwork { own, of_machine, loopback };
 
 // Runs `inside` in a new sandbox. Returns its result, 255 if it threw an exception (which was printed), or 128 + n if
 // signal n killed it or init. When this function returns, no process of the sandbox is left.
@@ -59,10 +65,11 @@ class Container;
 class PrivateHome;
 
 struct SandboxNode {
-  std::string name;            // "n1"
-  std::string address;         // "10.77.0.1"
-  int network_namespace = -1;  // a file descriptor for setns(CLONE_NEWNET); valid as long as the Network exists
-  std::string hosts{};         // the file that the node sees as /etc/hosts; empty: that of the sandbox
+  std::string name;     // "n1"
+  std::string address;  // "10.77.0.1"
+  // A file descriptor for setns(CLONE_NEWNET), valid as long as the Network exists. Negative: the node has none.
+  int network_namespace = -1;
+  std::string hosts{};                          // the file that the node sees as /etc/hosts; empty: that of the sandbox
   std::shared_ptr<Container> container{};       // nullptr: the node sees the files of this machine
   std::shared_ptr<PrivateHome> private_home{};  // nullptr: it has a container, or changes the real home directory
 };
@@ -79,6 +86,7 @@ class Network {
   static std::string harness_address();  // "10.77.0.254", the bridge
 
  private:
+  std::shared_ptr<nemesis::Relay> relay_;  // replaces the namespaces
   std::vector<os::Descriptor> namespaces_;
   std::vector<SandboxNode> nodes_;
 };
@@ -101,5 +109,7 @@ struct Probe {
 std::vector<Probe> probe_machine();
 // The same for faults of packets alone, for runs that need them.
 Probe probe_packets();
+Probe probe_sandbox();
+Probe probe_relay();  // for partitions and packet faults without namespaces
 
 }  // namespace ordeal::harness

@@ -116,7 +116,8 @@ Event run_began_event(const RunBegan& began) {
                                  {"command", began.command},
                                  {"build", map_of(began.build)},
                                  {"zero_unix_ns", std::int64_t{began.zero_unix.count()}},
-                                 {"firewall", began.firewall}});
+                                 {"firewall", began.firewall},
+                                 {"missing", field_value(began.missing)}});
 }
 
 Event violation_event(const SeenViolation& seen) {
@@ -231,6 +232,7 @@ std::optional<RunBegan> run_began_of(const Event& event) {
   if (const Value* build = event.value.find("build")) began.build = fields_in<Build>(*build, event.time);
   began.zero_unix = duration_at(event.value, "zero_unix_ns");
   began.firewall = event.value.text_at("firewall");
+  began.missing = strings_in(event.value.find("missing"));
   return began;
 }
 

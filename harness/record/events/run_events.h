@@ -56,7 +56,8 @@ struct RunBegan {
   std::string command;  // a command that repeats the run
   Build build{};
   std::chrono::nanoseconds zero_unix{0};  // the wall clock at time 0 of the history, since 1970; 0: not told
-  std::string firewall{};                 // as in Results
+  std::string firewall{};                 // this and the next are as in Results
+  std::vector<std::string> missing{};
 };
 
 enum class StepResult : std::uint8_t { passed, failed, skipped };

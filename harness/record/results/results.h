@@ -143,9 +143,10 @@ struct Results {
   std::string fingerprint;                 // of its failure (fingerprint.h); empty: it did not fail
   std::chrono::nanoseconds overloaded{0};  // of the load: the machine was too slow for the run
   std::uint64_t last_step_line = 0;        // the highest line of the scenario whose step has ended; 0: none, or unknown
-  std::string firewall{};                  // "nftables", "iptables" or "simulator"; empty: none needed, or unknown
+  std::string firewall{};                  // as Firewall::name(); empty: none needed, or unknown
   std::optional<BrokenRule> broken_rule{};
   std::map<std::string, std::string> other_fingerprints{};  // of further sanitizer reports, with a sentence for each
+  std::vector<std::string> missing{};                       // the faults and guarantees that the machine did not offer
 };
 
 OutcomeCounts all_operations(const Results& results);

@@ -40,7 +40,7 @@ BOOST_DESCRIBE_STRUCT(Results, (),
                       (verdict, plan, target, seed, started, zero_unix, repeat_command, folder, load_began, load_ended,
                        ended, findings, other_keys, operations, errors, latencies, longest_stall, faults, exits,
                        suspects, seen_online, frozen, build, coverage, fingerprint, overloaded, leader_inferred_from,
-                       last_step_line, firewall, broken_rule, other_fingerprints))
+                       last_step_line, firewall, broken_rule, other_fingerprints, missing))
 
 inline std::string stored_name(const std::string& member, bool is_duration) {
   if (member == "latencies") return "latencies_of_ok";

@@ -39,7 +39,7 @@ TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
       "verdict plan target seed started zero_unix_ns repeat_command folder load_began_ns load_ended_ns ended_ns "
       "findings other_keys operations errors latencies_of_ok longest_stall_ns faults exits suspects seen_online frozen "
       "build coverage fingerprint overloaded_ns leader_inferred_from last_step_line firewall broken_rule "
-      "other_fingerprints");
+      "other_fingerprints missing");
   expect_all_described<OutcomeCounts>("ok fail info");
   expect_all_described<FaultCounts>("injected with_effect");
   expect_all_described<Latencies>("p50_ns p99_ns max_ns");
@@ -148,7 +148,8 @@ TEST(ResultsJson, IsLaidOutForPeopleAndDiff) {
   "last_step_line": 0,
   "firewall": "",
   "broken_rule": null,
-  "other_fingerprints": {}
+  "other_fingerprints": {},
+  "missing": []
 }
 )");
 }

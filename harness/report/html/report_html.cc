@@ -106,6 +106,7 @@ Markup banner(const Results& results, const HistoryDigest& history) {
                                                         : "")},
                  {"observed", prose(violated ? elided(worst->summary, 400) : "")},
                  {"headlines", headlines},
+                 {"missing", elided(fmt::to_string(fmt::join(results.missing, ", ")), 400)},
                  {"plan", results.plan},
                  {"target", results.target},
                  {"seed", results.seed},

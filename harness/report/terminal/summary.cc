@@ -154,6 +154,10 @@ void write_verdict(Page& page, const Results& results, const std::vector<Headlin
                         for_terminal(verdict_meaning(results.verdict, results.findings))));
   page.gap();
   for (const Headline& headline : headlines) page.paragraph("  " + headline.label, label_width + 2, headline.text);
+  if (!results.missing.empty()) {
+    page.paragraph("  Missing", label_width + 2,
+                   fmt::format("{}; see `ordeal doctor`", fmt::join(results.missing, ", ")));
+  }
   page.gap();
   const std::vector<Finding> findings = worst_first(results.findings);
   Columns columns;

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "harness/cluster/adapter/adapter_program.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/cluster/sandbox/sandbox.h"
 #include "harness/run/process/guarded_sandbox.h"
 #include "harness/spec/schema/config_error.h"
@@ -30,33 +31,37 @@ std::vector<std::string> with_tls_environment(std::vector<std::string> command, 
 
 int try_adapter(const Target& target, const workloads::WorkloadSpec& workload) {
   if (target.client.kind != ClientKind::adapter) return 0;
-  return run_in_guarded_sandbox([&] {
-    try {
-      Adapter adapter({.command = target.client.adapter, .log = {}});
-      const std::string missing = what_is_missing(adapter.start(), workload);
-      if (missing.empty()) return 0;
-      throw ConfigError(fmt::format("target {}: {}", target.name, missing));
-    } catch (const AdapterError& error) {
-      throw ConfigError(fmt::format("target {}: {}", target.name, error.what()));
-    }
-  });
+  return run_in_guarded_sandbox(
+      [&] {
+        try {
+          Adapter adapter({.command = target.client.adapter, .log = {}});
+          const std::string missing = what_is_missing(adapter.start(), workload);
+          if (missing.empty()) return 0;
+          throw ConfigError(fmt::format("target {}: {}", target.name, missing));
+        } catch (const AdapterError& error) {
+          throw ConfigError(fmt::format("target {}: {}", target.name, error.what()));
+        }
+      },
+      network_for(target));
 }
 
 void ask_adapter(Target& target) {
   ClientSpec& client = target.client;
   if (client.kind != ClientKind::adapter || !client.operations.empty()) return;
   const os::Descriptor answer = os::memory_file();
-  const int code = run_in_sandbox([&] {
-    try {
-      Adapter adapter({.command = client.adapter, .log = {}});
-      const AdapterAbilities abilities = adapter.start();
-      const std::string words = fmt::format("{}\n{}\n{:d}", fmt::join(abilities.operations, " "),
-                                            fmt::join(abilities.reads, " "), abilities.padding);
-      return answer.write_all(words) ? 0 : 1;
-    } catch (const AdapterError&) {
-      return 1;
-    }
-  });
+  const int code = run_in_sandbox(
+      [&] {
+        try {
+          Adapter adapter({.command = client.adapter, .log = {}});
+          const AdapterAbilities abilities = adapter.start();
+          const std::string words = fmt::format("{}\n{}\n{:d}", fmt::join(abilities.operations, " "),
+                                                fmt::join(abilities.reads, " "), abilities.padding);
+          return answer.write_all(words) ? 0 : 1;
+        } catch (const AdapterError&) {
+          return 1;
+        }
+      },
+      network_for(target));
   // A signal that was meant to end this program was passed on to the sandbox, and has ended only that.
   for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
     if (code == 128 + signal) ::raise(signal);

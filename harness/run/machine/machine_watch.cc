@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/cluster/nodes/process_table.h"
 #include "harness/record/events/run_events.h"
 #include "harness/run/machine/disk_probe.h"
 #include "os/procfs.h"
@@ -28,7 +29,8 @@ constexpr std::size_t remembered = 10;  // looks, one a second
 // Tolerates that processes and threads end meanwhile.
 ProcessorShares shares_of_threads() {
   ProcessorShares shares;
-  for (const pid_t process : os::ids_in("/proc")) {
+  for (const os::TaskStat& entry : read_process_table()) {
+    const pid_t process = entry.pid;
     if (process == 1) continue;
     const std::string threads = "/proc/" + std::to_string(process) + "/task/";
     for (const pid_t thread : os::ids_in(threads)) {

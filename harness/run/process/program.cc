@@ -35,6 +35,11 @@ fs::path config_directory() {
   return shared_folder("configs");
 }
 
+bool is_shipped(const fs::path& file) {
+  std::error_code missing;
+  return fs::canonical(file, missing).native().starts_with((config_directory() / "").native());
+}
+
 fs::path mutant_directory() {
   return shared_folder("mutants");
 }

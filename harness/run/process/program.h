@@ -11,10 +11,11 @@
 
 namespace ordeal::harness {
 
-std::filesystem::path program_file();      // this executable
-std::filesystem::path config_directory();  // plans, and below it targets, scenarios
-std::filesystem::path mutant_directory();  // the patches that plant bugs into raftd
-std::string program_as_typed();            // how to call it again from the working directory
+std::filesystem::path program_file();                // this executable
+std::filesystem::path config_directory();            // plans, and below it targets, scenarios
+bool is_shipped(const std::filesystem::path& file);  // whether it is in that directory
+std::filesystem::path mutant_directory();            // the patches that plant bugs into raftd
+std::string program_as_typed();                      // how to call it again from the working directory
 
 using CommandArguments = std::vector<std::string>;
 std::string ordeal_command(const CommandArguments& arguments);  // quoted for a shell

@@ -326,6 +326,20 @@ TEST(StormsAndThemes, AreSupportedByEveryTargetWithALeaderAndHealEveryFault) {
   }
 }
 
+TEST(StormsAndThemes, OmitWhatTheMachineLacks) {
+  using enum Facility;
+  std::uint64_t seed = 0;
+  for (const Facility lacking : {namespaces, packets, clocks, disks}) {
+    Target target = load_target("raftd", ORDEAL_CONFIGS);
+    target.gaps[lacking] = "it is missing";
+    for (int left = checker::sample_size(200); left > 0; --left) {
+      target.nodes = {1, left % 4 == 0 ? 1 : 7};
+      for (const auto generator : {generate::storm_script, generate::theme_script, generate::random_script})
+        EXPECT_THAT(compile({generator(++seed, target)}, target).unsupported, IsEmpty()) << seed;
+    }
+  }
+}
+
 TEST(StormsAndThemes, EveryThemeMeetsEveryChoiceOfAKnob) {
   const Target target = load_target("raftd", ORDEAL_CONFIGS);
   nemesis::Draw random(1);

@@ -11,6 +11,7 @@
 #include "harness/spec/plan/consistency_section.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/suggestion.h"
+#include "harness/spec/target/abilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/pace.h"
 #include "nemesis/plan/draw.h"
@@ -129,10 +130,7 @@ void draw_workload(Plan& plan, const Target& target) {
 
 std::vector<nemesis::Trigger> possible_stages(const Target& target) {
   std::vector<nemesis::Trigger> stages = nemesis::all_stages();
-  std::erase_if(stages, [&](const nemesis::Trigger& stage) {
-    return std::ranges::any_of(stage.events,
-                               [&](const auto& event) { return !missing_for(event.kind, target).empty(); });
-  });
+  std::erase_if(stages, [&](const nemesis::Trigger& stage) { return !why_unsupported(stage, target).empty(); });
   return stages;
 }
 

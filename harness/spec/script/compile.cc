@@ -194,7 +194,7 @@ std::string why_step_unsupported(const Step& step, const Target& target) {
   std::string why = missing_key(step, target);
   if (!why.empty()) return fmt::format("the target file defines no {}, which line {} needs", why, step.line);
   if (const auto* inject = std::get_if<Inject>(&step.action)) {
-    why = why_unsupported(nemesis::entry_of({.fault = inject->fault, .when = inject->when}, {}), target);
+    why = why_unsupported(entry_of(*inject), target);
   } else if (const nemesis::Trigger* trigger = trigger_in(step)) {
     why = why_unsupported(*trigger, target);
   }
@@ -250,6 +250,15 @@ Compiled compile_script(Script script, const Scenario& scenario, const Target& t
 }
 
 }  // namespace
+
+nemesis::FaultSpec entry_of(const Inject& inject) {
+  nemesis::FaultSpec entry = nemesis::entry_of({.fault = inject.fault, .when = inject.when}, {});
+  const auto has_clients = [](const Names& names) { return std::ranges::count(names, nemesis::clients_name) > 0; };
+  if (!inject.links || (!has_clients(inject.links->from) && !has_clients(inject.links->to))) return entry;
+  if (auto* partition = std::get_if<nemesis::PartitionSpec>(&entry.what)) partition->scope = nemesis::Scope::clients;
+  if (auto* packets = std::get_if<nemesis::PacketsSpec>(&entry.what)) packets->scope = nemesis::Scope::clients;
+  return entry;
+}
 
 bool addresses_all_nodes(const Script& script, const Target& target) {
   const auto names_followers = [](const Step& step) {

@@ -59,4 +59,6 @@ bool needs_packet_capture(const Script& script, const Target& target);
 // Whether the target has roles, and the script's `nodes` are the whole cluster and not the group under test.
 bool addresses_all_nodes(const Script& script, const Target& target);
 
+nemesis::FaultSpec entry_of(const Inject& inject);  // the entry of a plan that needs what this step needs
+
 }  // namespace ordeal::harness::script

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <tuple>
 
 #include "harness/spec/plan/event_section.h"
 #include "harness/spec/plan/fault_values.h"
@@ -31,8 +32,9 @@ bool notices(const Target& target) {
   });
 }
 
-bool uses_names(const Target& target) {
-  const auto names_one = [](const std::string& text) { return text.find("{host}") != std::string::npos; };
+// Whether the text occurs in what the nodes are started with.
+bool configures(const Target& target, std::string_view wanted) {
+  const auto names_one = [&](const std::string& text) { return text.find(wanted) != std::string::npos; };
   const auto in_role = [&](const Role& role) {
     return std::ranges::any_of(role.command, names_one) || std::ranges::any_of(role.files, names_one, &NodeFile::text);
   };
@@ -40,6 +42,23 @@ bool uses_names(const Target& target) {
          std::ranges::any_of(target.command, names_one) || std::ranges::any_of(target.words_of_others, names_one) ||
          std::ranges::any_of(target.files, names_one, &NodeFile::text) ||
          std::ranges::any_of(target.environment, [&](const auto& entry) { return names_one(entry.second); });
+}
+
+bool uses_names(const Target& target) {
+  return configures(target, "{host}");
+}
+
+bool affects_clients(const nemesis::FaultSpec& fault) {
+  const auto* partition = std::get_if<nemesis::PartitionSpec>(&fault.what);
+  const auto* packets = std::get_if<nemesis::PacketsSpec>(&fault.what);
+  using enum nemesis::Scope;
+  // With the default scope of packet faults, the links between the nodes suffice.
+  return partition != nullptr ? partition->scope == clients || partition->scope == all
+                              : packets != nullptr && packets->scope == clients;
+}
+
+nemesis::FaultSpec pause_at(const nemesis::Trigger& trigger) {
+  return {.what = nemesis::PauseSpec(), .when = trigger};  // a pause itself needs nothing
 }
 
 constexpr std::string_view corruptible = "a matching entry in disk.corruptible";
@@ -171,9 +190,48 @@ bool can_delete(const Target& target) {
   return why_not_able(target.client, "delete", "").empty();
 }
 
+std::string why_unavailable(const nemesis::FaultSpec& fault, const MachineGaps& gaps) {
+  if (gaps.empty()) return "";
+  const auto needs = [&](nemesis::Mechanism mechanism) { return nemesis::needs({.faults = {fault}}, mechanism); };
+  const std::tuple<Facility, const char*, bool> rows[]{
+      {Facility::partitions, "partitions", std::holds_alternative<nemesis::PartitionSpec>(fault.what)},
+      {Facility::packets, "packet faults", needs(nemesis::Mechanism::packets)},
+      {Facility::clocks, "clock faults", needs(nemesis::Mechanism::clocks)},
+      {Facility::disks, "disk faults", needs(nemesis::Mechanism::disks)},
+      {Facility::namespaces, "DNS faults", std::holds_alternative<nemesis::DnsFailureSpec>(fault.what)},
+      {Facility::namespaces, "faults between clients and nodes", affects_clients(fault)}};
+  for (const auto& [facility, faults, is_needed] : rows) {
+    if (is_needed && gaps.contains(facility)) return fmt::format("{} are unavailable; {}", faults, gaps.at(facility));
+  }
+  return "";
+}
+
+std::vector<std::string> missing_features(const MachineGaps& gaps) {
+  constexpr std::pair<Facility, const char*> rows[]{
+      {Facility::namespaces, "network isolation"}, {Facility::namespaces, "exact replay"},
+      {Facility::namespaces, "DNS faults"},        {Facility::namespaces, "faults of UDP and of client connections"},
+      {Facility::partitions, "partitions"},        {Facility::packets, "packet faults"},
+      {Facility::clocks, "clock faults"},          {Facility::disks, "disk faults"}};
+  std::vector<std::string> missing;
+  for (const auto& [facility, name] : rows) {
+    if (gaps.contains(facility)) missing.emplace_back(name);
+  }
+  return missing;
+}
+
+std::string_view need_for_namespaces(const Target& target) {
+  if (target.image || !own_images(target).empty()) return "`image`";
+  if (!target.loopback.ports.empty()) return "`loopback`";
+  if (target.private_home) return "`private-home`";
+  if (uses_names(target)) return "the host names of ${host}";
+  // Without a namespace, such an address would belong to another machine.
+  const bool has_fixed_address = configures(target, "10.77.0.") || target.endpoint.starts_with("10.77.0.");
+  return has_fixed_address ? "its addresses in 10.77.0.0/24, which ${ip} can replace" : "";
+}
+
 std::string why_excluded(const nemesis::FaultSpec& fault, const Target& target) {
   const std::string_view declaration = excluded_by(fault, target);
-  if (declaration.empty()) return "";
+  if (declaration.empty()) return why_unavailable(fault, target.gaps);
   return fmt::format("target {} excludes the fault \"{}\" with `{}`", target.name,
                      nemesis::kinds_of_faults().at(fault.what.index()), declaration);
 }
@@ -211,7 +269,7 @@ std::string what_is_missing_for(const nemesis::FaultSpec& fault, const Target& t
 }
 
 bool offers(const Target& target, const nemesis::FaultSpec& fault) {
-  return excluded_by(fault, target).empty() && what_is_missing_for(fault, target).empty();
+  return why_excluded(fault, target).empty() && what_is_missing_for(fault, target).empty();
 }
 
 bool reports(const Target& target, const std::string& field) {
@@ -236,7 +294,7 @@ std::string why_unsupported(const nemesis::Trigger& trigger, const Target& targe
     return fmt::format("target {}: the event {} cannot be detected without {}; add it to the target file", target.name,
                        event.kind == nemesis::EventKind::condition ? event.text : nemesis::name_of(event.kind), key);
   }
-  return "";
+  return why_unavailable(pause_at(trigger), target.gaps);
 }
 
 std::string why_unsupported(const nemesis::FaultSpec& fault, const Target& target) {

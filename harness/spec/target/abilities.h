@@ -4,6 +4,8 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "harness/spec/script/condition.h"
 #include "harness/spec/target/target.h"
@@ -27,7 +29,14 @@ std::uint64_t max_load_value_bytes(const Target& target);
 // Whether the client can send a write of nil, which deletes the key. False for an adapter that was not asked.
 bool can_delete(const Target& target);
 
-// Which declaration of the target rules this out; empty: none does.
+// Why the machine cannot inject the fault or see the trigger; empty: it can.
+std::string why_unavailable(const nemesis::FaultSpec& fault, const MachineGaps& gaps);
+// The faults and guarantees that a run lacks there, as reports name them.
+std::vector<std::string> missing_features(const MachineGaps& gaps);
+// The part of the target file that works only with namespaces; empty: none.
+std::string_view need_for_namespaces(const Target& target);
+
+// Which declaration of the target, or which of its `gaps`, rules this out; empty: none does.
 std::string why_excluded(const nemesis::FaultSpec& fault, const Target& target);
 std::string why_unsupported_size(int nodes, int spares, const Target& target);
 

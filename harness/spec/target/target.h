@@ -16,6 +16,7 @@
 #include "harness/spec/plan/consistency_section.h"
 #include "harness/spec/schema/document.h"
 #include "harness/spec/target/client_spec.h"
+#include "harness/spec/target/machine_gaps.h"
 #include "harness/spec/target/probe_spec.h"
 #include "harness/spec/target/raft_events_spec.h"
 #include "harness/spec/target/roles.h"
@@ -195,6 +196,7 @@ struct Target {
   std::string group{};  // the name of the group under test; empty: there are no roles, or the seed chooses it
   std::map<std::string, ActionSpec> actions{};
   std::optional<TestSpec> test{};
+  MachineGaps gaps{};  // not from the file; set only for the tests that adapt to the machine
   bool operator==(const Target&) const = default;
 };
 

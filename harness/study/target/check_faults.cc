@@ -125,10 +125,7 @@ class FaultTester {
     if (const std::string key = what_is_missing_for(kind, check_.target); !key.empty()) {
       return "the target file does not define `" + key + "`";
     }
-    for (const auto& [mechanism, why] : check_.unavailable) {
-      if (nemesis::needs({.faults = {kind}}, mechanism)) return why;
-    }
-    return "";
+    return why_unavailable(kind, check_.unavailable);
   }
 
   TargetTestResult run_test(const FaultTest& test) {

@@ -6,7 +6,6 @@
 
 #include <chrono>
 #include <filesystem>
-#include <map>
 #include <optional>
 #include <string>
 
@@ -16,13 +15,11 @@
 
 namespace ordeal::harness {
 
-using UnavailableMechanisms = std::map<nemesis::Mechanism, std::string>;  // what the machine lacks, with the reason
-
 struct FaultCheck {
   const Target& target;
   NodeProcesses& cluster;  // must be prepared for every available mechanism
   ClusterClient& client;
-  const UnavailableMechanisms& unavailable;
+  const MachineGaps& unavailable;
   std::filesystem::path history;  // receives the faults, and the reads after each
 };
 

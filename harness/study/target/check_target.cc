@@ -11,10 +11,10 @@
 #include "checker/phrases.h"
 #include "harness/cluster/adapter/adapter.h"
 #include "harness/cluster/nodes/bring_up.h"
+#include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/record/results/exit_code.h"
-#include "harness/run/before_start.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/guarded_sandbox.h"
 #include "harness/spec/plan/plan.h"
@@ -32,18 +32,6 @@ namespace ordeal::harness {
 namespace {
 
 using std::chrono::steady_clock;
-
-UnavailableMechanisms unavailable_mechanisms() {
-  UnavailableMechanisms unavailable;
-  for (const auto mechanism : {nemesis::Mechanism::clocks, nemesis::Mechanism::disks, nemesis::Mechanism::packets}) {
-    try {
-      require_mechanisms({mechanism});
-    } catch (const SandboxError& error) {
-      unavailable.emplace(mechanism, error.what());
-    }
-  }
-  return unavailable;
-}
 
 void check_shutdown(const Target& target, NodeProcesses& cluster, const ReportTest& report) {
   for (const NodeExit& exit : cluster.exits()) {
@@ -66,15 +54,13 @@ void check_shutdown(const Target& target, NodeProcesses& cluster, const ReportTe
   }
 }
 
-void print_fault_support(const Target& target, const UnavailableMechanisms& unavailable,
-                         const FaultObservations& seen) {
+void print_fault_support(const Target& target, const MachineGaps& unavailable, const FaultObservations& seen) {
   std::vector<std::string> supported, excluded, need_keys, need_machine, ineffective;
   const auto classify = [&](const std::string& name, const nemesis::FaultSpec& fault) {
-    const auto is_needed = [&](const auto& entry) { return nemesis::needs({.faults = {fault}}, entry.first); };
     if (!why_excluded(fault, target).empty()) return excluded.push_back(name);
     const std::string key = what_is_missing_for(fault, target);
     if (!key.empty()) return need_keys.push_back(fmt::format("{} (needs {})", name, key));
-    if (std::ranges::any_of(unavailable, is_needed)) return need_machine.push_back(name);
+    if (!why_unavailable(fault, unavailable).empty()) return need_machine.push_back(name);
     if (name != nemesis::ClockChange::name) return supported.push_back(name);
     if (!seen.clocks_have_effect) return supported.push_back(name + " (its effect was not tested)");
     (*seen.clocks_have_effect ? supported : ineffective).push_back(name);
@@ -96,15 +82,15 @@ void print_fault_support(const Target& target, const UnavailableMechanisms& unav
 }
 
 // Runs inside the sandbox.
-void check_cluster(const TargetCheck& check, const UnavailableMechanisms& unavailable, const ReportTest& report) {
+void check_cluster(const TargetCheck& check, const MachineGaps& unavailable, const ReportTest& report) {
   Target target = check.target;
   if (target.client.kind == ClientKind::adapter)  // probes share it; it starts once the certificates exist
     target.client.running = std::make_shared<Adapter>(adapter_spec_of(target, RunDirectory(check.folder)));
   const auto elapsed = [start = steady_clock::now()] { return steady_clock::now() - start; };
   Network network(check.nodes, loopback_ports(target.loopback, check.nodes));
   NodeProcesses cluster(target, network.nodes(), check.binary, check.folder, elapsed, {}, 0,
-                        check.faults && !unavailable.contains(nemesis::Mechanism::disks));
-  if (check.faults && !unavailable.contains(nemesis::Mechanism::clocks)) cluster.control_clocks();
+                        check.faults && !unavailable.contains(Facility::disks));
+  if (check.faults && !unavailable.contains(Facility::clocks)) cluster.control_clocks();
   ClusterClient client(target, cluster);
   if (const ClientSpec& spec = client.spec(); spec.kind == ClientKind::adapter) {
     report(
@@ -155,21 +141,24 @@ int check_target(const TargetCheck& check) {
   fmt::print("\nstarting {}; logs and data are in {}\n",
              checker::quantity(static_cast<std::uint64_t>(check.nodes), "node"), as_typed(check.folder / "nodes"));
   std::fflush(stdout);
-  const UnavailableMechanisms unavailable = unavailable_mechanisms();
-  const int code = run_in_guarded_sandbox([&] {
-    bool failed = false;
-    check_cluster(check, unavailable, [&](const TargetTestResult& result) {
-      failed = failed || result.status == TestStatus::failed;
-      fmt::print("{}", to_text(result));
-      std::fflush(stdout);
-    });
-    if (failed) {
-      fmt::print(
-          "\nSome tests failed. Fix the target file or the server; see the FAIL lines above.\n"
-          "If only a fault failed, plans without that fault can already run.\n");
-    }
-    return static_cast<int>(failed ? ExitCode::harness_failure : ExitCode::valid);
-  });
+  const SandboxNetwork network = network_for(check.target, check.binary);
+  const MachineGaps& unavailable = machine_gaps();
+  const int code = run_in_guarded_sandbox(
+      [&] {
+        bool failed = false;
+        check_cluster(check, unavailable, [&](const TargetTestResult& result) {
+          failed = failed || result.status == TestStatus::failed;
+          fmt::print("{}", to_text(result));
+          std::fflush(stdout);
+        });
+        if (failed) {
+          fmt::print(
+              "\nSome tests failed. Fix the target file or the server; see the FAIL lines above.\n"
+              "If only a fault failed, plans without that fault can already run.\n");
+        }
+        return static_cast<int>(failed ? ExitCode::harness_failure : ExitCode::valid);
+      },
+      network);
   if (code != 0) return code;
   if (check.faults) fmt::print("{}\n", for_terminal(check_determinism(check)));
   fmt::print("\nThe target passed all tests.\n");

@@ -13,6 +13,9 @@ Generator::Absence Generator::fail(const Names& nodes, Failure failure) {
   // If all nodes fail, a partition separates them from each other, and a single node from its clients.
   Names others = without(with_non_voters(voters_), nodes);
   if (others.empty()) others = nodes.size() > 1 ? nodes : Names{std::string(nemesis::clients_name)};
+  const bool cuts = failure == Failure::partition || failure == Failure::one_way_partition;
+  if (cuts && others.front() == nemesis::clients_name && target_.gaps.contains(Facility::namespaces))
+    failure = Failure::pause;
   switch (failure) {
     case Failure::kill:
       return {nodes, inject(nemesis::Kill{}, nodes), Activity::restart};
