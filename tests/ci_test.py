@@ -114,7 +114,7 @@ class CiJobs(unittest.TestCase):
                        for name, value in step["env"].items()}
                 code = self.shell(step["run"], **env, GITHUB_ACTIONS="true", GITHUB_ACTION_PATH=use["uses"],
                                   GITHUB_STEP_SUMMARY="summary", GITHUB_OUTPUT="output",
-                                  ORDEAL_NO_ISOLATION=workflow["env"]["ORDEAL_NO_ISOLATION"])
+                                  ORDEAL_ISOLATION=workflow["env"]["ORDEAL_ISOLATION"])
         self.assertEqual(code, status, self.output)
         return Path("summary").read_text()
 
@@ -185,10 +185,10 @@ class CiJobs(unittest.TestCase):
 
     def test_gitlab_does_without_isolation_only_in_a_disposable_environment(self) -> None:
         self.ordeal("init --ci gitlab")
-        script = "\n".join(['python3() { echo "[$ORDEAL_NO_ISOLATION]"; }', *gitlab_jobs()["ordeal-check"]["script"]])
+        script = "\n".join(['python3() { echo "[$ORDEAL_ISOLATION]"; }', *gitlab_jobs()["ordeal-check"]["script"]])
         for variables in {}, {"CI_DISPOSABLE_ENVIRONMENT": "true"}:
             self.assertEqual(self.shell(script, **variables), 0)
-        self.assertEqual(self.output.split()[-4:], ["[]", "[]", "[1]", "[1]"])
+        self.assertEqual(self.output.split()[-4:], ["[]", "[]", "[optional]", "[optional]"])
 
     def test_a_runner_gets_the_packages_for_grpc_if_needed_and_may_lack_the_privilege(self) -> None:
         self.ordeal("init --ci gitlab")
