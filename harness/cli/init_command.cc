@@ -120,8 +120,9 @@ int write_ci_jobs(const CiOptions& options) {
   if (is_gitlab && has_pipeline) fmt::print("\nMake sure that .gitlab-ci.yml has:\n{}", pipeline.text);
   fmt::print(
       "\nSet the CI variable ORDEAL_ARCHIVE to the URL or path of ordeal's archive, with its .sha256 file beside it.\n"
+      "Forks get no variables, so write it into ordeal.yml if they need the check.\n"
       "The jobs run the scenarios in regressions/, and then search for new bugs.\n");
-  if (is_gitlab) fmt::print("The nightly job needs a pipeline schedule, and both jobs need a privileged runner.\n");
+  if (is_gitlab) fmt::print("The nightly job needs a pipeline schedule.\n");
   if (options.build.empty()) fmt::print("If your server needs a build, edit the build step of the jobs.\n");
   fmt::print("\nnext         python3 {} run --target {} --quick  # tries the check here\n", script,
              shell_word(options.target));
