@@ -15,7 +15,7 @@ import time
 import unittest
 from pathlib import Path
 
-from verdict_laws_test import ORDEAL, POWER_FAILURE, READ, Project, main, write
+from verdict_laws_test import ORDEAL, POWER_FAILURE, READ, Project, main, sidecar, write
 
 CALLS = {"x86_64": {"clone": 56, "unshare": 272, "seccomp": 317, "ptrace": 101, "pidfd_getfd": 438},
          "aarch64": {"clone": 220, "unshare": 97, "seccomp": 277, "ptrace": 117, "pidfd_getfd": 438}}
@@ -119,6 +119,26 @@ class Container(Restricted):
                              nodes=2)
         self.expect(0, *self.campaign(test, seeds=[1, 2, 3], jobs=3, deterministic=False), "--isolation=optional",
                     says="3 runs passed; missing on this machine: .*exact replay")
+
+    def test_a_connection_has_the_address_of_its_node_and_passes_the_relay_also_after_dup(self):
+        check = ("import socket, sys\n"
+                 "own = sys.argv[1]\n"
+                 "for peer in own, own.rpartition('.')[0] + '.1':\n"
+                 "    first = socket.socket(); moved = first.dup(); first.close()\n"
+                 "    socket.socket().close()\n"
+                 "    moved.connect((peer, 8100))\n"
+                 "    assert moved.getsockname()[0] == own and (moved.getpeername()[1] == 8100) == (peer == own)\n")
+        agent = sidecar("", after=["store"], command=["sh", "-c", '"$@" && touch checked && exec sleep 999', "sh",
+                                                      sys.executable, "-IS", "-c", check, "${ip}"],
+                        ready={"command": ["test", "-e", "checked"]})
+        self.target(roles={"store": {"count": 2}, "agent": agent})
+        self.expect(0, "scenario", self.scenario(write(1), nodes=2), "--isolation=optional")
+
+    def test_an_interrupted_call_is_not_blamed_on_the_node(self):
+        for error, code in ("Interrupted system call", 255), ("Bad file descriptor", 1):
+            agent = sidecar(f"sleep 1; echo 'socket failed: {error}'; exit 1")
+            self.target(roles={"store": {"count": 1}, "agent": agent})
+            self.expect(code, "scenario", self.scenario(write(1), {"sleep": "2s"}), "--isolation=optional")
 
     def test_no_request_reaches_a_program_that_has_the_port_of_the_nodes(self):
         with socket.create_server(("0.0.0.0", 0)) as other:

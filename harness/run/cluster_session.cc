@@ -3,6 +3,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <chrono>
@@ -35,6 +36,7 @@
 #include "harness/spec/target/pace.h"
 #include "harness/verdict/failure_evidence.h"
 #include "nemesis/inject/network/firewall.h"
+#include "nemesis/inject/network/relay.h"
 #include "nemesis/plan/schedule.h"
 #include "nemesis/plan/voting_group.h"
 #include "os/log.h"
@@ -62,6 +64,16 @@ std::unique_ptr<Network> make_network(const SessionOptions& options) {
   if (options.hosts != nullptr) return nullptr;
   const int count = cluster_size(options.target, options.plan.nodes) + options.plan.spares;
   return std::make_unique<Network>(count, loopback_ports(options.target.loopback, count));
+}
+
+// A signal can interrupt an intercepted socket() or bind(), which otherwise never fails that way.
+void require_no_interrupted_call(const NodeExit& exit) {
+  static const RE2 interrupted_call("(?i)interrupted system call|EINTR");
+  if (!RE2::PartialMatch(reason_for_end(exit.last_lines), interrupted_call)) return;
+  throw std::system_error(EINTR, std::generic_category(),
+                          fmt::format("{} exited after an error that the relay may have caused; use namespaces, or "
+                                      "install its signal handlers with SA_RESTART",
+                                      exit.node));
 }
 
 std::string firewall_of(const Network* network) {
@@ -344,6 +356,7 @@ void ClusterSession::node_exited(const NodeExit& exit) {
   try {
     // A node that could not write because of a full disk is not to blame.
     if (!exit.expected) require_space(options_.folder.path());
+    if (!exit.expected && nemesis::Relay::active() != nullptr) require_no_interrupted_call(exit);
     recorder_.record(exit_event(exit));
   } catch (const std::system_error& error) {
     os::log_to_file(os::LogLevel::error, error.what());

@@ -4,20 +4,33 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "nemesis/inject/disk/call_memory.h"
 #include "nemesis/inject/disk/node_call.h"
 #include "nemesis/inject/network/ipv4_packet.h"
 #include "nemesis/inject/network/socket_name.h"
+#include "os/procfs.h"
 
 namespace ordeal::nemesis {
 
 NodeSockets::NodeSockets(Relay& relay, const std::string& address)
     : relay_(relay), address_(ipv4_number(address.c_str())) {}
 
+// A copy must not keep the port of a closed socket. The node may have moved the socket to another descriptor.
+void NodeSockets::close_unused_copies() {
+  std::erase_if(copies_, [](const auto& entry) {
+    const Copy& copy = entry.second;
+    const auto is_same = [&](int descriptor) {
+      return link_target(proc_descriptor(copy.process, descriptor)) == entry.first;
+    };
+    return !is_same(copy.descriptor) &&
+           std::ranges::none_of(os::ids_in("/proc/" + std::to_string(copy.process) + "/fd"), is_same);
+  });
+}
+
 void NodeSockets::handle(const seccomp_notif& call, const CallListener& listener) {
-  // A copy must not keep the port of a closed socket.
-  std::erase_if(copies_, [](const auto& entry) { return link_target(entry.second.link) != entry.first; });
+  close_unused_copies();
   if (call.data.nr == SYS_socket) return create(call, listener);
   const std::string link = proc_descriptor(static_cast<pid_t>(call.pid), low_word(call.data.args[0]));
   const auto copy = copies_.find(link_target(link).value_or(""));
@@ -41,7 +54,7 @@ void NodeSockets::create(const seccomp_notif& call, const CallListener& listener
     return;
   }
   const std::string name = link_target(proc_descriptor(::getpid(), socket.get())).value_or("");
-  copies_[name] = {std::move(socket), proc_descriptor(process, theirs)};
+  copies_[name] = {std::move(socket), process, theirs};
 }
 
 std::optional<int> NodeSockets::bind_or_connect(const seccomp_notif& call, int socket) {
@@ -51,9 +64,16 @@ std::optional<int> NodeSockets::bind_or_connect(const seccomp_notif& call, int s
   const std::optional<SocketAddress> address = given.address();
   if (!address) return std::nullopt;
   const bool binds = call.data.nr == SYS_bind;
+  const bool is_local = address->ip == INADDR_ANY || address->ip == INADDR_LOOPBACK;
+  if (!binds && (is_local || relay_.serves(address->ip))) {  // the kernel would choose the source 127.0.0.1
+    const SocketName source({address_, 0}, given.family());
+    const int on = 1;
+    ::setsockopt(socket, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &on, sizeof on);
+    std::ignore = ::bind(socket, source.get(), source.size());  // it may be bound already
+  }
   if (!binds && address->ip != address_ && relay_.serves(address->ip))
     return relay_.connect(socket, address_, address->ip, address->port);
-  if (address->ip != INADDR_ANY && address->ip != INADDR_LOOPBACK) return std::nullopt;
+  if (!is_local) return std::nullopt;
   const SocketName own({address_, address->port}, given.family());
   if ((binds ? ::bind : ::connect)(socket, own.get(), own.size()) == 0) return 0;
   return errno == EINVAL ? std::nullopt : std::optional(errno);  // such as a socket that is only for IPv6

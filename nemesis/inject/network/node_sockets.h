@@ -27,8 +27,10 @@ class NodeSockets {
  private:
   struct Copy {
     os::Descriptor socket;
-    std::string link;  // to the node's descriptor, in /proc
+    pid_t process = 0;
+    int descriptor = -1;  // in that process
   };
+  void close_unused_copies();
   void create(const seccomp_notif& call, const CallListener& listener);
   std::optional<int> bind_or_connect(const seccomp_notif& call, int socket);  // an errno; nullopt: the kernel does it
 
