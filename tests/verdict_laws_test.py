@@ -304,6 +304,13 @@ class Campaigns(Project):
         self.expect(0, *campaign, "--shard=2/2", "--store=b")
         self.expect(2, "campaign", "merge", "a", "b", says="different builds")
 
+    def test_a_known_crash_hides_no_other_crash(self):
+        (self.root / "known.yaml").write_text("- failure: exits/signal/*")
+        for trait, code in (None, 0), ("n2-panics-later", 1):
+            self.build("crashes-once", trait)
+            self.expect(code, *self.campaign(self.scenario(write(1), {"sleep": "3s"}, nodes=2), known="known.yaml",
+                                             replays=1), says="exits/panic-index" if code else "1 known")
+
     def test_a_known_race_hides_no_other_race(self):
         (self.root / "known.yaml").write_text("- failure: sanitizers/data-race-in-main-apply-and-main-status/any-fault")
         for trait, code in (None, 0), ("races-elsewhere", 1):

@@ -113,6 +113,7 @@ class FinalCheck {
     Results as_recorded = results;
     as_recorded.exits = stages_.exits;  // fingerprints depend on the last lines in the history
     results.fingerprint = fingerprint_of(as_recorded, out_.history.faults(), anomalies_);
+    results.other_fingerprints = fingerprints_of_other_exits(as_recorded, results.fingerprint);
     if (const Target& target = input_.target; target.checks_sanitizers)
       add_sanitizer_finding(read_sanitizer_reports(input_.folder.path()),
                             {target.log_alarms, target.log_alarm_patterns}, results);

@@ -74,8 +74,10 @@ class Node:
     def report(self):
         if "aborts" in TRAITS and self.has_restarted:
             os.abort()
-        if "crashes-once" in TRAITS and not self.has_restarted:
+        if "crashes-once" in TRAITS and not self.has_restarted and self.name == "n1":
             after(2, os.abort)
+        if "n2-panics-later" in TRAITS and not self.has_restarted and self.name == "n2":
+            after(1.9, lambda: os.write(2, b"panic: index out of range\n") and time.sleep(0.2) or os._exit(2))
         if "races-once" in TRAITS and not os.path.exists(HERE + "/raced"):
             os.makedirs(HERE + "/raced", exist_ok=True)
             TRAITS.add("races")

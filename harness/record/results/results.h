@@ -145,7 +145,7 @@ struct Results {
   std::uint64_t last_step_line = 0;        // the highest line of the scenario whose step has ended; 0: none, or unknown
   std::string firewall{};                  // as Firewall::name(); empty: none needed, or unknown
   std::optional<BrokenRule> broken_rule{};
-  std::map<std::string, std::string> other_fingerprints{};  // of further sanitizer reports, with a sentence for each
+  std::map<std::string, std::string> other_fingerprints{};  // of further sanitizer reports and exits, with sentences
   std::vector<std::string> missing{};                       // the faults and guarantees that the machine did not offer
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <iterator>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -112,6 +113,13 @@ const Finding* decisive(const Results& results) {
   return first;
 }
 
+// What a node wrote last before a signal ended it is chance, unless it says why.
+std::string reason_of(const NodeExit& crash) {
+  const bool is_wordless =
+      crash.last_lines.empty() || (crash.status.starts_with("signal") && !line_that_says_why(crash.last_lines));
+  return is_wordless ? crash.status : reason_for_end(crash.last_lines);
+}
+
 std::string anomaly_of(const Finding& finding, const Results& results, const Anomalies& anomalies) {
   if (const auto said = anomalies.find(finding.check); said != anomalies.end()) return stable_words(said->second);
   if (finding.witness) return shape_of(*finding.witness);
@@ -120,10 +128,7 @@ std::string anomaly_of(const Finding& finding, const Results& results, const Ano
     return stable_words(finding.details.front());
   const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected);
   if (check_kind(finding.check) != CheckKind::exits || crash == results.exits.end()) return "";
-  // What a node wrote last before a signal ended it is chance, unless it says why.
-  const bool is_wordless =
-      crash->last_lines.empty() || (crash->status.starts_with("signal") && !line_that_says_why(crash->last_lines));
-  return stable_words(is_wordless ? crash->status : reason_for_end(crash->last_lines));
+  return stable_words(reason_of(*crash));
 }
 
 // Kinds of faults with a similar effect count as one: if a bug only needs, say, a node that is gone, chance decides
@@ -160,6 +165,19 @@ std::string fingerprint_of(const Results& results, const std::vector<FaultSpan>&
                              : results.seen_online ? results.seen_online->time
                                                    : results.load_ended;
   return text.append("/").append(fault_at(moment, faults));
+}
+
+std::map<std::string, std::string> fingerprints_of_other_exits(const Results& results, const std::string& fingerprint) {
+  const std::string check = checker::check_name(CheckKind::exits) + "/";
+  std::map<std::string, std::string> others;
+  std::set<std::string> nodes;  // a node's later exits may result from its first
+  for (const NodeExit& exit : results.exits) {
+    if (!fingerprint.starts_with(check) || exit.expected || !nodes.insert(exit.node).second) continue;
+    const std::string other = check + stable_words(reason_of(exit)) + fingerprint.substr(fingerprint.rfind('/'));
+    if (nodes.size() > 1 && other != fingerprint)
+      others.emplace(other, exit.node + " exited unexpectedly: " + reason_of(exit));
+  }
+  return others;
 }
 
 bool equal_except_for_fault(std::string_view one, std::string_view other) {

@@ -25,6 +25,10 @@ using Anomalies = std::map<std::string, std::string>;
 // Empty: the run did not fail, that is, its verdict is neither invalid nor unavailable.
 std::string fingerprint_of(const Results& results, const std::vector<FaultSpan>& faults, const Anomalies& anomalies);
 
+// If the fingerprint is that of an exit: those of the first exits of other nodes for other reasons, each with a
+// sentence.
+std::map<std::string, std::string> fingerprints_of_other_exits(const Results& results, const std::string& fingerprint);
+
 // Compares two fingerprints without their last part.
 bool equal_except_for_fault(std::string_view one, std::string_view other);
 
