@@ -209,6 +209,14 @@ class Store(Project):
             test = self.scenario({"pause": {"nodes": "n1", "duration": "100ms"}}, {"sleep": "3s"}, exploratory=True)
             self.expect(code, *self.campaign(test, known="known.yaml", replays=1), says="" if code else "1 known")
 
+    def test_a_known_crash_during_the_verifier_is_no_new_failure(self):
+        (self.root / "known.yaml").write_text("- failure: exits/*")
+        self.build("crashes-once")
+        awaits_restart = 'until [ "$(grep -c "ordeal: starting" ../../n1/stderr.log)" = 2 ]; do sleep 0.1; done'
+        self.target(test={"driver": shell(UNTIL_STOP), "verifier": shell(f"timeout 9 sh -c '{awaits_restart}'")})
+        test = self.scenario({"pause": {"nodes": "n1", "duration": "100ms"}}, exploratory=True)
+        self.expect(0, *self.campaign(test, known="known.yaml", replays=1), says="1 known")
+
     def failpoints(self, **keys):
         action = {"points": {"http": URL + "points", "matches": "([^,]+),"}, "do": [{"http": URL + "enable/${point}"}],
                   "undo": [{"http": URL + "disable/${point}"}], **keys}

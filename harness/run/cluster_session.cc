@@ -225,6 +225,11 @@ void ClusterSession::await_readiness() {
 }
 
 void ClusterSession::restart_ended_nodes() {
+  restart_nodes_again();
+  recorder_.record(stage_event(stage::healed));
+}
+
+void ClusterSession::restart_nodes_again() {
   rethrow_failures();
   control_.restart_crashed();
   for (const nemesis::Node& node : cluster_.nodes()) {
@@ -233,7 +238,6 @@ void ClusterSession::restart_ended_nodes() {
     say(fmt::format("restarting {}, which had exited", node));
     cluster_.start(node);
   }
-  recorder_.record(stage_event(stage::healed));
 }
 
 bool ClusterSession::await_recovery(const workloads::Operation& probe, checker::Process first_process) {

@@ -92,7 +92,18 @@ class SandboxedRun {
     const bool steps_hold = execute();
     enter("recovery");
     const bool has_recovered = session_.await_recovery({}, 0);
-    const auto can_finish = [&] { return continues() && has_recovered; };
+    // A crash fails the run by itself. It must not also fail the commands, which may expect all nodes to serve.
+    int restarts_left = 3;
+    const auto is_down = [this](const nemesis::Node& node) {
+      return session_.cluster().end_of(node) && session_.cluster().processes(node).empty();
+    };
+    const auto can_finish = [&] {
+      if (has_recovered && restarts_left > 0 && std::ranges::any_of(session_.cluster().nodes(), is_down)) {
+        --restarts_left;
+        session_.restart_nodes_again();
+      }
+      return continues() && has_recovered;
+    };
     enter("waiting for drivers");
     commands.await_drivers(can_finish);
     session_.recorder().record(stage_event(stage::load_ended));
