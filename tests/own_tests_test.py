@@ -224,7 +224,8 @@ class Store(Project):
         return self.plan(8, *[fault("action", ["n1"], second, 0.5) for second in range(1, 7)])
 
     def test_a_failpoint_excuses_only_its_own_crash(self):
-        for traits, code in ([], 0), (["fails-twice"], 1), (["fails-later"], 1), (["aborts"], 1):
+        for traits, code in [([], 0), (["fails-twice"], 1), (["fails-later"], 1), (["aborts"], 1),
+                             (["uses-stdout"], 0), (["fails-elsewhere"], 1)]:
             self.build("crashes-at-failpoint", *traits)
             self.expect(code, *self.campaign(self.failpoints(exits="failpoint ${point}"), replays=1),
                         says="" if code else "Failpoints: 1 of 2 enabled points hit")
@@ -232,8 +233,18 @@ class Store(Project):
     def test_a_failpoint_excuses_a_slow_crash_but_no_exit_after_the_node_has_served(self):
         for trait, code, says in ("dies-slowly", 0, "crashed as expected"), ("survives", 1, "n1 exited unexpectedly"):
             self.build(trait)
-            self.failpoints(exits="failpoint ${point}", points={"http": URL + "points", "matches": "(before\\w+)"})
+            self.failpoints(exits="failpoint ${point}", points={"http": URL + "points", "matches": r"(before\w+)"})
             self.simulate(code, self.plan(8, fault("action", ["n1"], 1, 4), availability={"within": "5s"}), says=says)
+
+    def test_the_probe_of_its_own_role_shows_whether_a_program_has_survived(self):
+        for at_failpoint, code in ("true", 1), ("kill $!", 0):
+            program = (f"cd ${{data}}; {sys.executable} -IS -m http.server -b ${{ip}} 8200 >/dev/null 2>&1 & "
+                       f"until [ -e hit ]; do sleep 0.1; done; rm hit; {at_failpoint}; echo boom; sleep 2; exit 1")
+            agent = {"count": 1, "votes": False, "serves": False, "command": shell(program),
+                     "ready": {"http": "http://${ip}:8200/"}}
+            self.target(roles={"store": {"count": 1}, "agent": agent}, group="store", actions={
+                "crash": {"role": "agent", "do": [{"command": ["touch", "${data}/hit"]}], "exits": "boom"}})
+            self.simulate(code, self.plan(5, {"action": {"at": "500ms", "duration": "3s"}}))
 
     def test_an_undo_does_not_prolong_a_pause(self):
         self.failpoints(hit={"http": URL + "hits/${point}", "matches": "1"})

@@ -91,6 +91,8 @@ class Node:
                 with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "w") as output:
                     print('{"antithesis_assert":{"assert_type":"always","hit":true,"condition":%s}}' % holds,
                           file=output)
+        if "uses-stdout" in TRAITS:
+            os.write(2, b"warning: cannot raise the limit of open files\n")
         if "garbles" in TRAITS:
             print('{"raft":"term","teINFO starting')
         choice = "n2" if "votes-twice" in TRAITS and self.has_restarted else "n1"
@@ -106,7 +108,9 @@ class Node:
             self.is_dying = "dies-slowly" in TRAITS
             after(2, os._exit, 1)
         if "crashes-at-failpoint" in TRAITS:
-            os.write(2, f"panic: failpoint {point} [recovered]\n\tpanic: job failed\n".encode())
+            stream = 1 if "uses-stdout" in TRAITS else 2
+            os.write(stream, f"panic: failpoint {point} [recovered]\n\tpanic: job failed\n".encode())
+            os.write(3 - stream, b"FATAL: checksum mismatch\n" * ("fails-elsewhere" in TRAITS))
             os.write(2, b"fatal error: bug\n" * ("fails-twice" in TRAITS))
             os.write(2, b"ERROR hash mismatch\n" * ("fails-later" in TRAITS))
             os._exit(2)

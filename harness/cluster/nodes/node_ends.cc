@@ -71,8 +71,8 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
     exit.expected |= WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGABRT && node.may_abort;
   }
   const bool may_be_failpoint = !exit.expected && (!os::is_crash(wait_status) || WTERMSIG(wait_status) == SIGABRT);
-  if (const auto line = may_be_failpoint ? expected_crash_line(node) : std::nullopt) {
-    exit.last_lines = {*line};
+  if (const auto crash = may_be_failpoint ? expected_crash(node) : std::nullopt) {
+    exit.last_lines = {crash->line};
     const std::lock_guard lock(mutex_);
     exit.expected = node.awaits_restart = true;
   }

@@ -8,9 +8,9 @@
 #include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <thread>
 
@@ -59,11 +59,12 @@ struct NodeProcesses::Node {
   bool running = false;
   bool elsewhere = false;  // `session` is a process of another machine
   bool exit_wanted = false;
-  bool may_abort = false;                  // in response to a disk error
-  bool may_end = false;                    // it may end by itself without being blamed
-  bool removing = false;                   // its removal was asked for, and may have been done
-  std::set<std::string> expected_crashes;  // patterns; see expect_crash()
-  bool awaits_restart = false;             // after such a crash
+  bool may_abort = false;                               // in response to a disk error
+  bool may_end = false;                                 // it may end by itself without being blamed
+  bool removing = false;                                // its removal was asked for, and may have been done
+  std::map<std::string, std::string> expected_crashes;  // the role for each pattern; see expect_crash()
+  NodeLog::Position before_crash{};                     // the output up to there has nothing to do with such a crash
+  bool awaits_restart = false;                          // after such a crash
   // Since when it has been ready in its present life, if that is watched.
   std::optional<std::chrono::steady_clock::time_point> ready;
   std::string status = "never started";     // or how it ended last

@@ -82,9 +82,12 @@ NodeLog::Position NodeLog::end() const {
   return {os::open_file(folder_ / log_files[0]).size(), os::open_file(folder_ / log_files[1]).size()};
 }
 
-void NodeLog::skip_to(const Position& position) {
-  const std::lock_guard lock(mutex_);
-  for (std::size_t i = 0; i < log_files.size(); ++i) begin_[i] = std::max(begin_[i].load(), position[i]);
+std::array<std::vector<std::string>, 2> NodeLog::lines_after(const Position& position, std::size_t at_most) const {
+  flush();
+  const auto of = [&](std::size_t i) {
+    return tail(folder_ / log_files[i], std::max(begin_[i].load(), position[i]), at_most);
+  };
+  return {of(0), of(1)};
 }
 
 std::vector<std::string> NodeLog::last_lines(std::size_t at_most) const {

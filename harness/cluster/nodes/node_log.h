@@ -39,7 +39,8 @@ class NodeLog {
 
   using Position = std::array<std::uint64_t, 2>;
   Position end() const;
-  void skip_to(const Position& position);  // last_lines() then begins no earlier than there
+  // Like last_lines(), but for each file, because the order between the two is unknown.
+  std::array<std::vector<std::string>, 2> lines_after(const Position& position, std::size_t at_most) const;
 
  private:
   std::filesystem::path folder_;

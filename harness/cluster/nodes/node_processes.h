@@ -155,7 +155,7 @@ class NodeProcesses : public nemesis::Cluster {
   virtual void expect_removal(const nemesis::Node& node);
   // From now on, a log line that matches the pattern is no alarm, and a crash with it is expected. Such an exit has
   // that line as its `last_lines`. This outlasts a restart, which may come just before the failpoint is enabled.
-  void expect_crash(const nemesis::Node& node, const std::string& pattern);
+  void expect_crash(const nemesis::Node& node, const std::string& role, const std::string& pattern);
   void restart_after_expected_crashes();  // throws like start()
   std::optional<std::string> await_exit(const nemesis::Node& node, std::chrono::milliseconds within) override;
   std::optional<std::string> end_of(const nemesis::Node& node) override;
@@ -201,7 +201,10 @@ class NodeProcesses : public nemesis::Cluster {
   void require_startable(Node& node);
   void watch(Node& node, os::Process process);
   void record_end(Node& node, pid_t pid, int wait_status);
-  std::optional<std::string> expected_crash_line(const Node& node) const;
+  struct ExpectedCrash {
+    std::string line, role;
+  };
+  std::optional<ExpectedCrash> expected_crash(const Node& node) const;
   boost::asio::awaitable<void> watch_for_survival(Node& node);
   void tell_end(Node& node, const NodeExit& exit);
   pid_t life_of(const Node& node) const;

@@ -95,7 +95,7 @@ nemesis::PerformedAction TargetControl::perform(const std::string& name, const n
     action.reply = choose_point(action, seed);
     if (!action.reply.accepted) return action;
   }
-  if (!declared.exits.empty()) nodes_.expect_crash(at, crash_pattern(declared, action.point));
+  if (!declared.exits.empty()) nodes_.expect_crash(at, declared.role, crash_pattern(declared, action.point));
   action.reply = run_with_evidence(action);
   if (const std::lock_guard lock(mutex_); action.reply.accepted) enabled_points_.emplace(at, action.point);
   return action;

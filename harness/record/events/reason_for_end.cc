@@ -73,14 +73,20 @@ bool is_crash_exit(const std::string& status, const std::vector<std::string>& la
   return status.starts_with("exit status") && last_with(last_lines, runtime_crashes).has_value();
 }
 
-std::optional<std::string> final_crash_line(const std::vector<std::string>& lines, const std::string& pattern) {
+std::optional<std::string> final_crash_line(const std::vector<std::string>& lines,
+                                            const std::vector<std::string>& other_stream, const std::string& pattern) {
+  const auto announces_crash = [&](const std::string& line) {
+    return !RE2::PartialMatch(line, compiled_pattern(pattern)) &&
+           (last_with({line}, announcements) || last_with({line}, runtime_crashes));
+  };
   static const RE2 of_stack(R"(^($|\s|goroutine |created by |\S+\(.*\)$))");
   constexpr int max_ordinary_lines = 10;  // other threads may log until the process ends
   int ordinary_lines = 0;
   for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
-    if (RE2::PartialMatch(*line, compiled_pattern(pattern))) return *line;
+    if (RE2::PartialMatch(*line, compiled_pattern(pattern)))
+      return std::ranges::any_of(other_stream, announces_crash) ? std::nullopt : std::optional(*line);
     if (RE2::PartialMatch(*line, of_stack)) continue;
-    if (last_with({*line}, announcements) || last_with({*line}, runtime_crashes)) break;
+    if (announces_crash(*line)) break;
     if (++ordinary_lines > max_ordinary_lines || (line == lines.rbegin() && last_with({*line}, complaints))) break;
   }
   return std::nullopt;

@@ -30,7 +30,9 @@ bool is_crash_exit(const std::string& status, const std::vector<std::string>& la
 // panic when they reject an option or cannot bind a port.
 bool crashed_during_setup(const std::string& status, const std::vector<std::string>& last_lines);
 
-// The last line that matches the regular expression, unless later lines show that the program ended for another reason.
-std::optional<std::string> final_crash_line(const std::vector<std::string>& lines, const std::string& pattern);
+// The last line that matches the regular expression, unless later lines show that the program ended for another reason,
+// or `other_stream`, which it wrote at about the same time, announces another crash.
+std::optional<std::string> final_crash_line(const std::vector<std::string>& lines,
+                                            const std::vector<std::string>& other_stream, const std::string& pattern);
 
 }  // namespace ordeal::harness
