@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares the first broken rule of each mutant with rules.tsv, and prints a table for docs/results/diagnosis.md.
+"""Compares the first broken rule of each mutant with rules.tsv, and prints them as a table.
 
 Each mutant runs its own plan, the shipped scenarios and then generated ones, in deterministic mode, until its events
 break a rule.
