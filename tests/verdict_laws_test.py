@@ -181,13 +181,14 @@ class Property(Project):
     def check(self, case):
         traits = [case.keys] + [case.defect, case.later] * case.is_broken
         code = int(case.is_broken)
-        self.environment = {"ORDEAL_ISOLATION": "required" if case.clock == "simulated" else case.isolation}
+        simulates = case.clock == "simulated" or (case.clock == "auto" and case.command == "single")
+        self.environment = {"ORDEAL_ISOLATION": "required" if simulates else case.isolation}
         self.build(*traits)
         self.describe(case)
         test = self.expose(case)
         if case.command == "single":
             return self.expect(code, "run" if case.form == "plan" else "scenario", test, f"--seed={case.seed}",
-                               *["--deterministic"] * (case.clock != "real"))
+                               *["--deterministic"] * simulates)
         filler = self.scenario(*[write(1)] * (case.workload == "built-in"), {"sleep": "500ms"}, name="filler", nodes=3)
         mode = {"simulated": True, "auto": "auto", "real": False}[case.clock]
         campaign = self.campaign(test, filler, seeds=[case.seed], deterministic=mode, replays=int(mode is not False))
