@@ -96,7 +96,7 @@ class Container(Restricted):
     def test_another_target_needs_consent_and_some_cannot_run_at_all(self):
         test = self.scenario(write(1), READ)
         self.expect(255, "scenario", test, says="--isolation optional")
-        self.expect(0, "scenario", test, "--isolation=optional")
+        self.expect(0, "scenario", test, "--isolation=optional", says="missing on this machine: network isolation")
         self.expect(255, "scenario", test, RAFTD, "--isolation=required", says="cannot create")
         self.expect(255, "scenario", test, RAFTD, "--deterministic", says="deterministic mode needs namespaces")
         self.expect(255, "scenario", "answer-lost", RAFTD, says="faults between clients and nodes are unavailable")

@@ -65,8 +65,11 @@ class SuiteTable {
     return suite_.is_matrix && outcome.status == RunStatus::failed ? "killed" : checker::to_string(outcome.verdict());
   }
 
-  // A check that the target never supports is mentioned for the first test only.
+  // What the target or the machine never supports is mentioned for the first test only.
   void print_gaps(const Results& results) {
+    const std::string missing = fmt::format("missing on this machine: {}", fmt::join(results.missing, ", "));
+    if (!results.missing.empty() && mentioned_.insert(missing).second)
+      fmt::print(to_, "  note: {}; see `ordeal doctor`\n", for_terminal(missing));
     for (const checker::Finding& finding : results.findings) {
       const std::string skipped = fmt::format("{} was skipped: {}", finding.check, finding.summary);
       if (finding.skipped && results.verdict == checker::Verdict::valid && mentioned_.insert(skipped).second)
