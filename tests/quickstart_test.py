@@ -56,6 +56,7 @@ class Quickstart(unittest.TestCase):
                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.assertEqual(run.returncode, exit_code, run.stdout)
         self.assertIn(text, run.stdout)
+        self.output = run.stdout
         return (self.clone / "calls").read_text()
 
     def test_a_prepared_machine_needs_no_privilege(self):
@@ -99,8 +100,8 @@ class Quickstart(unittest.TestCase):
                                 ("kernel/unprivileged_userns_clone=0", "unprivileged_userns_clone=1"),
                                 ("kernel/apparmor_restrict_unprivileged_userns=1", "unprivileged_userns=0"),
                                 ("", "--privileged")]:
-            output = self.expect(0, "run configs/quickstart.yaml", SETTING=setting)
-            self.assertLess(output.index(remedy), output.index("jobs:"))
+            self.expect(0, "run configs/quickstart.yaml", SETTING=setting)
+            self.assertLess(self.output.index(remedy), self.output.index("jobs:"))
 
     def test_the_compilers_fit_into_the_memory(self):
         for machine, jobs in [({}, 16), ({"GIB": "8"}, 3), ({"GIB": "1"}, 1), ({"CGROUP_LIMIT": str(6 << 30)}, 2),
