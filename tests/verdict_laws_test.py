@@ -421,7 +421,7 @@ for directory in None, here:
 def main():
     doctor = subprocess.run([ORDEAL, "doctor"], capture_output=True)
     if doctor.returncode and "ORDEAL_REQUIRE_SANDBOX" not in os.environ:
-        print("skipped: `ordeal doctor` finds that this machine cannot run clusters")
+        print("skipped: `ordeal doctor` finds that this machine lacks namespaces or a kind of fault")
         sys.exit(77)
     unittest.main()
 

@@ -20,6 +20,7 @@
 #include <thread>
 #include <vector>
 
+#include "harness/cli/testing/cluster_needs.h"
 #include "harness/cli/testing/simulated.h"
 #include "harness/report/testing/text_parts.h"
 #include "nemesis/inject/testing/machine_needs.h"
@@ -183,13 +184,7 @@ class OrdealRunsOnClusters : public OrdealRuns {
  protected:
   void SetUp() override {
     OrdealRuns::SetUp();
-    const Finished doctor = ordeal({"doctor"});
-    if (doctor.exit_code == 0) return;
-    const std::size_t missing = doctor.out.find("MISSING");
-    ASSERT_TRUE(doctor.exit_code == 255 && missing != std::string::npos && !contains(doctor.out, "CRASHED"))
-        << "`ordeal doctor` itself failed, with exit code " << doctor.exit_code << ":\n"
-        << doctor.out << doctor.err;
-    ORDEAL_SKIP_UNLESS_POSSIBLE("ordeal doctor: " + doctor.out.substr(missing));
+    ORDEAL_SKIP_UNLESS_POSSIBLE(why_no_clusters());
   }
 };
 

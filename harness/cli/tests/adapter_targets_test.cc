@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "harness/cli/testing/cluster_needs.h"
 #include "harness/cli/testing/simulated.h"
 #include "harness/record/results/results_json.h"
 #include "harness/record/testing/child.h"
@@ -20,6 +21,8 @@ using testing::HasSubstr;
 
 class OnAdapterTargets : public testing::Test {
  protected:
+  void SetUp() override { ORDEAL_SKIP_UNLESS_POSSIBLE(why_no_clusters()); }
+
   EndedProgram ordeal(std::vector<std::string> words) {
     words = simulated(words);
     words.insert(words.begin(), ORDEAL_PROGRAM);

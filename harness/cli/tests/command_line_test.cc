@@ -56,7 +56,7 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
       {{"scenario", "random", "--seed", "-1"}, "`-1` is not a valid seed; expected a non-negative integer"},
       {{"mutants", "--tier", "T1", "--only", "quorum-half"},
        "--only quorum-half: the mutant is in tier T2, which --tier excludes; omit --tier"},
-      {{"adapter", "check", "python3 adapter.py"}, "without quotes around the whole command"},
+      {{"adapter", "check", "python3 adapter.py", "--isolation=optional"}, "without quotes around the whole command"},
       {{"compare", "short.yaml", "--targets", "raftd", "--concurrency", "2x"}, "clients=2x"},
       {{"campaign", "general", "--engine", "slurm"}, "requires the number of shards, such as --shards 16"},
       {{"campaign", "general", "--shards", "16"}, "require --engine slurm"},

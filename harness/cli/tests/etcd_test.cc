@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/cli/testing/cluster_needs.h"
 #include "harness/cli/testing/simulated.h"
 #include "harness/cluster/builds/find_binary.h"
 #include "harness/record/testing/ended_program.h"
@@ -21,6 +22,7 @@ class EtcdTest : public ::testing::Test {
  protected:
   void SetUp() override {
     if (!find_binary("etcd", {})) GTEST_SKIP() << "etcd is not on PATH; ./test.sh unpacks it";
+    ORDEAL_SKIP_UNLESS_POSSIBLE(why_no_clusters());
   }
 
   // `ordeal run PLAN WORDS`, on three nodes and with short faults.

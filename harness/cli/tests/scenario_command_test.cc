@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "harness/cli/testing/cluster_needs.h"
 #include "harness/cli/testing/simulated.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/record/results/results.h"
@@ -36,6 +37,8 @@ steps:
 
 class ScenarioCommand : public ::testing::Test {
  protected:
+  void SetUp() override { ORDEAL_SKIP_UNLESS_POSSIBLE(why_no_clusters()); }
+
   // `ordeal WORDS --store STORE`
   EndedProgram ordeal(std::vector<std::string> words, bool with_store = true) {
     words = simulated(words);

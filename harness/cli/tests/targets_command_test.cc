@@ -5,6 +5,7 @@
 
 #include <filesystem>
 
+#include "harness/cli/testing/cluster_needs.h"
 #include "harness/record/testing/ended_program.h"
 #include "harness/record/testing/temporary_directory.h"
 #include "harness/report/testing/text_parts.h"
@@ -20,6 +21,8 @@ using ::testing::Not;
 
 class OnTargets : public ::testing::Test {
  protected:
+  void SetUp() override { ORDEAL_SKIP_UNLESS_POSSIBLE(why_no_clusters()); }
+
   // `ordeal WORDS --store STORE`
   EndedProgram ordeal(std::vector<std::string> words) {
     words.insert(words.begin(), ORDEAL_PROGRAM);

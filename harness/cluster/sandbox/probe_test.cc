@@ -11,7 +11,7 @@ namespace {
 
 TEST(Probe, EveryLineSaysHowItWorksOrWhatHelps) {
   const auto probes = probe_machine();
-  EXPECT_EQ(probes.size(), 13u);
+  EXPECT_EQ(probes.size(), testing::why_no_sandbox().empty() ? 13U : 14U);  // the relay is the alternative
   for (const Probe& probe : probes) {
     EXPECT_FALSE(probe.detail.empty()) << probe.what;
     EXPECT_EQ(probe.cure.empty(), probe.works) << probe.what << ": " << probe.detail;

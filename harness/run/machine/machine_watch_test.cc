@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "harness/cluster/sandbox/sandbox.h"
+#include "harness/cluster/sandbox/testing/world.h"
 #include "harness/record/events/run_events.h"
 #include "harness/record/testing/recorded_history.h"
 #include "harness/record/testing/temporary_directory.h"
@@ -92,6 +93,7 @@ TEST(MachineStrain, SurvivesTheHistory) {
 
 // Starts sixty processes for each processor. They do nothing but run, with the lowest priority on this machine.
 TEST(MachineWatch, SeesThatTooManyRunAndRecordsIt) {
+  ORDEAL_SKIP_UNLESS_POSSIBLE(testing::why_no_sandbox());
   const TemporaryDirectory folder;
   const int code = run_in_sandbox([&] {
     std::vector<pid_t> busy;
