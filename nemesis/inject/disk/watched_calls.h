@@ -128,8 +128,10 @@ inline constexpr std::array watched_calls = {
                 "writes to a mapping that is made writable later survive and are not reported"},
 };
 
-// Intercepted for clock faults.
+// Intercepted for the relay.
 inline constexpr std::array<int, 4> socket_calls{__NR_socket, __NR_bind, __NR_listen, __NR_connect};
+
+// Intercepted for clock faults.
 inline constexpr std::array exec_calls{__NR_execve, __NR_execveat};
 
 }  // namespace ordeal::nemesis
