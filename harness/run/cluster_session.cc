@@ -225,11 +225,11 @@ void ClusterSession::await_readiness() {
 }
 
 void ClusterSession::restart_ended_nodes() {
-  restart_nodes_again();
+  start_nodes_that_are_down();
   recorder_.record(stage_event(stage::healed));
 }
 
-void ClusterSession::restart_nodes_again() {
+void ClusterSession::start_nodes_that_are_down() {
   rethrow_failures();
   control_.restart_crashed();
   for (const nemesis::Node& node : cluster_.nodes()) {

@@ -76,7 +76,7 @@ class ClusterSession {
   void await_readiness();
   // Call it when all faults are healed. Also starts nodes again that ended by themselves.
   void restart_ended_nodes();
-  void restart_nodes_again();  // likewise, without marking the end of the faults
+  void start_nodes_that_are_down();  // likewise, without marking the end of the faults
   // Reads `probe` at every node until it answers. Process numbers from `first_process` on must be unused.
   // False: a node did not recover.
   bool await_recovery(const workloads::Operation& probe, checker::Process first_process);

@@ -100,7 +100,7 @@ class SandboxedRun {
     const auto can_finish = [&] {
       if (has_recovered && restarts_left > 0 && std::ranges::any_of(session_.cluster().nodes(), is_down)) {
         --restarts_left;
-        session_.restart_nodes_again();
+        session_.start_nodes_that_are_down();
       }
       return continues() && has_recovered;
     };
