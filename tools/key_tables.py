@@ -9,6 +9,7 @@ members.list/node   the keys of members.list.node, shown as node.KEY
 """
 import re
 from collections.abc import Iterator
+from itertools import groupby
 from typing import Any
 
 Schema = dict[str, Any]
@@ -57,17 +58,34 @@ def help_and_default(key: Schema) -> tuple[str, str]:
     return (found[1], found[2] or found[3]) if found else (key["$comment"], "")
 
 
-def table(root: Schema, paths: list[str]) -> str:
+def rows_at(root: Schema, paths: list[str]) -> Iterator[tuple[str, str, str, str]]:
+    """The name, type, default and description of each key."""
     seen = {(name, key["$comment"]) for path in paths if path[0] == "-" for name, key in keys_at(path[1:], root)}
-    lines = ["| Key | Type | Default | Description |", "|---|---|---|---|"]
     for path in (path for path in paths if path[0] != "-"):
         prefix = path.partition("/")[2] + "." if "/" in path else ""
         for name, key in keys_at(path, root):
             if (name, key["$comment"]) not in seen:
                 seen.add((name, key["$comment"]))
                 text, default = help_and_default(key)
-                lines.append(f"| `{prefix}{name}` | {type_text(key, root)} | {default} | {text} |")
-    return "\n".join(lines)
+                yield f"`{prefix}{name}`", type_text(key, root), default, text
+
+
+def with_default(text: str, default: str) -> str:
+    if not default:
+        return text
+    return f"{text} ({default})" if default.startswith("required") else f"{text} (default: {default})"
+
+
+def table(root: Schema, paths: list[str]) -> str:
+    """Adjacent keys that differ only in name share a row. Defaults get a column only if most rows have one."""
+    header = ["Key", "Type", "Default", "Description"]
+    rows = [[", ".join(row[0] for row in alike), *cells]
+            for cells, alike in groupby(rows_at(root, paths), key=lambda row: row[1:])]
+    if 2 * sum(default not in ("", "required") for _, _, default, _ in rows) <= len(rows):
+        header.remove("Default")
+        rows = [[names, kind, with_default(text, default)] for names, kind, default, text in rows]
+    lines = [f"| {' | '.join(cells)} |" for cells in (header, *rows)]
+    return "\n".join([lines[0], "|---" * len(header) + "|", *lines[1:]])
 
 
 def undocumented(root: Schema, manual: str) -> set[str]:
