@@ -3,6 +3,8 @@
 //
 // If the queue is full, the kernel lets packets through. When the queue is closed, the kernel drops those that still
 // wait for a verdict, and later ones pass (firewall.h).
+//
+// Unlike netem, a queue shows which packets a fault affected.
 
 #pragma once
 

@@ -5,6 +5,8 @@
 //
 // A node stays starved when it is restarted. To stop, resume or end its processes, call spare() before and release()
 // afterwards. When the last fault has ended, and when this object is destroyed, the node runs normally.
+//
+// A cgroup is no alternative: most users have no delegated cgroup, and a killed harness would leave it behind.
 
 #pragma once
 
