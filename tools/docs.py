@@ -6,7 +6,7 @@ docs.py tables ORDEAL    checks that the generated blocks match what the program
 docs.py write ORDEAL     regenerates these blocks
 
 A generated block is enclosed in <!-- begin: ordeal list faults --markdown --> and <!-- end -->.
-The block <!-- begin: ordeal help --> holds the help of every command.
+The block <!-- begin: ordeal help --> holds the help of every command, without what the manual says elsewhere.
 The block <!-- begin: ordeal schema target tls --> holds a table of keys; key_tables.py explains its paths.
 """
 
@@ -24,6 +24,18 @@ MANUAL = ROOT / "docs"
 BLOCK = re.compile(r"^(<!-- begin: ordeal (help|(?:list|schema) [a-z0-9 ./-]+) -->\n).*?(<!-- end -->)", re.S | re.M)
 FENCE = re.compile(r"^```.*?^```", re.DOTALL | re.MULTILINE)
 LINK = re.compile(r"\]\(([^)\s]+)\)")
+FLAG = re.compile(r"^  (?:-\w,)?(--[a-z-]+).*\n(?:   .*\n)*", re.MULTILINE)  # with its continuation lines
+GENERAL_EXIT_CODES = ("Usage error", "Harness failure", "Valid", "(The|Every) run is valid",
+                      "Invalid or unavailable", "(The|A) run is invalid or unavailable",
+                      ".*unknown or not-exercised.?")
+HELP_BOILERPLATE = re.compile("|".join([
+    r"^  -h,--help .*\n",
+    r"^(Positionals|Options):\n",
+    r"^Example: .*\n( .*\n)*",  # the guides have examples
+    r"^Models and their operations.*\n( .*\n)*",  # reference/models.md lists them
+    r"\s+\(default:\s+store\)\s+\(environment:\s+ORDEAL_STORE\)",  # in the table of environment variables
+    rf"^  \d+ +({'|'.join(GENERAL_EXIT_CODES)})\n",
+]), re.MULTILINE)
 
 
 def documents() -> list[Path]:
@@ -59,13 +71,42 @@ def output_of(ordeal: str, *arguments: str) -> str:
     return subprocess.run(["ordeal", *arguments], executable=ordeal, check=True, capture_output=True, text=True).stdout
 
 
-def help_sections(ordeal: str, *command: str) -> str:
-    """One section for each command, such as `run` or `plan check`, that has no subcommands."""
-    text = output_of(ordeal, *command, "--help").strip()
+def help_texts(ordeal: str, *command: str) -> dict[str, str]:
+    """The help of each command, such as `run` or `plan check`, that has no subcommands."""
+    text = output_of(ordeal, *command, "--help")
     names = re.findall(r"(?m)^  ([a-z]+)  ", text) if "SUBCOMMAND" in text else []
     if not names:
-        return f"## ordeal {' '.join(command)}\n\n```text\n{text}\n```\n\n"
-    return "".join(help_sections(ordeal, *command, name) for name in names)
+        return {" ".join(command): HELP_BOILERPLATE.sub("", text).replace("Exit codes:", "Specific exit codes:")}
+    return {inner: usage for name in names for inner, usage in help_texts(ordeal, *command, name).items()}
+
+
+def text_block(text: str) -> str:
+    """A fenced block without repeated blank lines, and without the headings that have lost all their entries."""
+    text = re.sub(r"(?m)^[A-Z][\w -]*:\n(?! )", "", text)
+    return "```text\n" + re.sub(r"\n{3,}", "\n\n", text).strip() + "\n```\n\n"
+
+
+def help_sections(ordeal: str) -> str:
+    """A section for each command, and then one for the flags that have the same text in several commands."""
+    texts = help_texts(ordeal)
+    commands_of: dict[str, list[str]] = {}
+    for command, text in texts.items():
+        for flag in FLAG.finditer(text):
+            commands_of.setdefault(flag[0], []).append(command)
+    sections = ""
+    for command, text in texts.items():
+        shared = [flag for flag in FLAG.finditer(text) if len(commands_of[flag[0]]) > 1]
+        for flag in shared:
+            text = text.replace(flag[0], "")
+        sections += f"## ordeal {command}\n\n{text_block(text)}"
+        if shared:
+            sections += f"[Shared flags](#shared-flags): {', '.join(f'`{flag[1]}`' for flag in shared)}\n\n"
+    groups: dict[str, str] = {}
+    for entry, commands in commands_of.items():
+        if len(commands) > 1:
+            heading = ", ".join(commands)
+            groups[heading] = groups.get(heading, f"{heading}:\n") + entry
+    return sections + "## Shared flags\n\n" + text_block("\n".join(groups.values()))
 
 
 def regenerated(text: str, ordeal: str) -> str:
