@@ -110,8 +110,9 @@ class Container(Restricted):
             self.build(trait)
             self.expect(code, "scenario", self.scenario(write(1), POWER_FAILURE, {"sleep": "1s"}, READ),
                         "--isolation=optional")
-        self.expect(0, "run", self.plan(3, {"packets": {"kinds": ["delay"], "links": ["all"], "at": "500ms"}}), RAFTD,
-                    says="1 of 1 faults? took effect")
+        # A delayed request takes up to 0.3 s, so the rate needs many clients. A pass needs 100 successful operations.
+        delay = {"packets": {"kinds": ["delay"], "links": ["all"], "at": "500ms"}}
+        self.expect(0, "run", self.plan(5, delay, clients=30, rate=100), RAFTD, says="1 of 1 faults? took effect")
 
     def test_parallel_runs_of_a_server_that_listens_on_all_addresses_do_not_collide(self):
         self.target(command=["${binary}", "${node}", "0.0.0.0", "${first.ip}", "${data}"])
