@@ -23,10 +23,10 @@ harness_library(record
     events/operations.cc events/reason_for_end.cc events/recorded_losses.cc events/run_events.cc
     events/snapshots_seen.cc events/time_slices.cc
     logs/crash_lines.cc logs/log_alarms.cc logs/log_excerpt.cc logs/log_limit.cc logs/log_tail.cc logs/log_template.cc
-    logs/log_time.cc logs/sanitizer_reports.cc logs/sdk_assertions.cc logs/timed_log.cc
+    logs/log_time.cc logs/repeated_line.cc logs/sanitizer_reports.cc logs/sdk_assertions.cc logs/timed_log.cc
     redaction/credentials.cc redaction/printable.cc redaction/secrets.cc
     results/accesses.cc results/rate.cc results/results.cc results/results_json_read.cc results/results_json_write.cc
-    results/role_history.cc results/run_samples.cc results/witness_json.cc results/witness_text.cc
+    results/progress_history.cc results/role_history.cc results/run_samples.cc results/witness_json.cc results/witness_text.cc
   BUSY
     events/exchange_log.cc events/recorder.cc
     history/compressed_bytes.cc history/history_directory.cc history/jepsen_metadata.cc history/key_files.cc

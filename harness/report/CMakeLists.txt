@@ -14,7 +14,7 @@ harness_library(report
     comparison.cc junit.cc table.cc write_reports.cc
     html/broken_rule_html.cc
     html/causality_plot.cc html/chart_frame.cc html/evidence_html.cc html/fault_lanes.cc html/group_table.cc
-    html/leader_spans.cc
+    html/leader_spans.cc html/outage_section.cc
     html/log_tables.cc html/operation_explorer.cc html/report_html.cc html/run_chart.cc html/sequence.cc
     html/sequence_diagram.cc html/svg.cc html/witness_cycle.cc html/witness_timeline.cc
     terminal/status_block.cc terminal/summary.cc

@@ -35,15 +35,9 @@ RunEnd stage_of_error(const RunDirectory& run) {
   return RunEnd::no_cluster;
 }
 
-// The finding that determines the fingerprint, or else the first of the worst findings.
-std::string decisive_finding(const Results& results) {
-  auto worst = std::ranges::find_if(results.findings, [&](const checker::Finding& finding) {
-    return finding.verdict == results.verdict && results.fingerprint.starts_with(finding.check);
-  });
-  if (worst == results.findings.end()) {
-    worst = std::ranges::find(results.findings, results.verdict, &checker::Finding::verdict);
-  }
-  if (worst == results.findings.end()) return "";
+std::string reason_in(const Results& results) {
+  const checker::Finding* worst = decisive_finding(results);
+  if (worst == nullptr || !results.title.empty()) return results.title;
   const bool names_check = worst->summary.find("not " + worst->check) != std::string::npos;
   return names_check ? worst->summary : fmt::format("{}: {}", worst->check, worst->summary);
 }
@@ -64,7 +58,7 @@ RunOutcome classify_run(Results results) {
   RunOutcome outcome{.status = RunStatus::passed, .end = RunEnd::checked};
   if (const ExitCode code = exit_code_of(results.verdict); code != ExitCode::valid) {
     outcome.status = code == ExitCode::violated ? RunStatus::failed : RunStatus::inconclusive;
-    outcome.reason = decisive_finding(results);
+    outcome.reason = reason_in(results);
   } else if (results.overloaded.count() > 0 && 4 * results.overloaded >= results.load_ended - results.load_began) {
     outcome = {.status = RunStatus::inconclusive, .end = RunEnd::overloaded, .reason = "the machine was overloaded"};
   }

@@ -17,9 +17,11 @@
 #include "checker/pipeline/other_keys.h"
 #include "harness/record/history/history_source.h"
 #include "harness/record/logs/crash_lines.h"
+#include "harness/record/logs/repeated_line.h"
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/verdict/check_of_load.h"
 #include "harness/verdict/diagnosis/failing_group.h"
+#include "harness/verdict/diagnosis/failure_title.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
 #include "harness/verdict/diagnosis/fingerprint.h"
 #include "harness/verdict/driver_history.h"
@@ -118,6 +120,8 @@ class FinalCheck {
       add_sanitizer_finding(read_sanitizer_reports(input_.folder.path()),
                             {target.log_alarms, target.log_alarm_patterns}, results);
     name_failing_groups(results, out_.history);
+    add_failure_title(results, out_.history, stages_);
+    if (results.outage) results.outage->logged = repeated_log_lines(input_.folder.path(), *results.outage, timing_);
     results.suspects = find_suspects(results, out_.history, input_.folder, plan_.nodes);
     return std::move(out_);
   }

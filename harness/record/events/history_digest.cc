@@ -42,6 +42,7 @@ void HistoryDigest::observe(const Event& event) {
     faults_.observe(event);
     observe_leader(event);
     roles_.observe(event);
+    progress_.observe(event);
     observe_failure(event);
     observe_inferred_leader(event);
     snapshots_.observe(event);

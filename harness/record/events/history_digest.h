@@ -20,6 +20,7 @@
 #include "harness/record/events/fault_spans.h"
 #include "harness/record/events/snapshots_seen.h"
 #include "harness/record/events/time_slices.h"
+#include "harness/record/results/progress_history.h"
 #include "harness/record/results/results.h"
 #include "harness/record/results/role_history.h"
 
@@ -59,6 +60,7 @@ class HistoryDigest {
   const std::vector<FaultSpan>& faults() const { return faults_.spans(); }
   const std::vector<Leadership>& leaders() const { return leaders_.empty() ? inferred_leaders_ : leaders_; }
   const RoleHistory& roles() const { return roles_; }
+  const ProgressHistory& progress() const { return progress_; }
   const std::vector<GroupChange>& groups() const { return groups_; }
   // For the checks whose failures are events of the history, such as steps and liveness.
   std::vector<FailureMoment> moments_of(checker::CheckKind check) const;
@@ -81,6 +83,7 @@ class HistoryDigest {
   std::vector<Leadership> leaders_, inferred_leaders_;
   std::set<std::string> inferred_from_;
   RoleHistory roles_;
+  ProgressHistory progress_;
   std::vector<GroupChange> groups_;
   std::map<checker::CheckKind, std::vector<FailureMoment>> failures_;
   std::chrono::nanoseconds step_began_{0}, healed_{0};

@@ -158,12 +158,15 @@ Event recovery_event(const NodeRecovery& recovery) {
 }
 
 Event step_event(const ExecutedStep& step) {
-  return harness_event("step", {{"line", step.line},
-                                {"text", step.text},
-                                {"result", std::string(words_of_results[static_cast<std::size_t>(step.result)])},
-                                {"verdict", checker::to_string(step.verdict)},
-                                {"detail", step.detail},
-                                {"expected", step.expected}});
+  Map fields{{"line", step.line},
+             {"text", step.text},
+             {"result", std::string(words_of_results[static_cast<std::size_t>(step.result)])},
+             {"verdict", checker::to_string(step.verdict)},
+             {"detail", step.detail},
+             {"expected", step.expected}};
+  if (!step.outage.empty()) fields.emplace_back("outage", step.outage);
+  if (!step.lagging.empty()) fields.emplace_back("lagging", step.lagging);
+  return harness_event("step", std::move(fields));
 }
 
 Event machine_event(const Strain& strain) {
@@ -256,7 +259,9 @@ std::optional<ExecutedStep> step_of(const Event& event) {
                     .result = StepResult::failed,
                     .verdict = verdict_named(event.value.text_at("verdict")),
                     .detail = event.value.text_at("detail"),
-                    .expected = event.value.text_at("expected")};
+                    .expected = event.value.text_at("expected"),
+                    .outage = event.value.text_at("outage"),
+                    .lagging = event.value.text_at("lagging")};
   for (std::size_t i = 0; i < words_of_results.size(); ++i) {
     if (event.value.text_at("result") == words_of_results[i]) step.result = static_cast<StepResult>(i);
   }

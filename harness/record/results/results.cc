@@ -13,6 +13,13 @@ const checker::Finding* commands_finding(const Results& results) {
   return found == results.findings.end() ? nullptr : &*found;
 }
 
+const checker::Finding* decisive_finding(const Results& results) {
+  const auto found = std::ranges::max_element(results.findings, {}, [&](const checker::Finding& finding) {
+    return std::pair(finding.verdict, results.fingerprint.starts_with(finding.check + "/"));
+  });
+  return found == results.findings.end() ? nullptr : &*found;
+}
+
 OutcomeCounts all_operations(const Results& results) {
   OutcomeCounts all;
   for (const auto& [f, counts] : results.operations) all = all + counts;

@@ -115,6 +115,20 @@ struct BrokenRule {
   std::vector<RaftLogRow> logs{};
 };
 
+// The message that a node logged most often during an outage.
+struct RepeatedLogLine {
+  std::string node{};
+  std::string text{};  // of its last occurrence
+  std::uint64_t times = 0;
+};
+
+// A time in which the cluster accepted no write, or one node did not catch up.
+struct Outage {
+  std::string lagging{};  // the node; empty: the whole cluster stalled
+  std::chrono::nanoseconds from{0}, to{0};
+  std::vector<RepeatedLogLine> logged{};  // the lagging node first, then the most frequent
+};
+
 struct Results {
   std::string plan;  // name
   std::string target;
@@ -147,8 +161,12 @@ struct Results {
   std::optional<BrokenRule> broken_rule{};
   std::map<std::string, std::string> other_fingerprints{};  // of further sanitizer reports and exits, with sentences
   std::vector<std::string> missing{};                       // the faults and guarantees that the machine did not offer
+  std::string title{};  // the failure in one sentence (failure_title.h); empty: the decisive finding says it best
+  std::optional<Outage> outage{};
 };
 
+// Of the worst findings, the one that determines the fingerprint, or else the first. nullptr: there are no findings.
+const checker::Finding* decisive_finding(const Results& results);
 OutcomeCounts all_operations(const Results& results);
 const checker::Finding* commands_finding(const Results& results);  // nullptr: the run had no test commands
 std::vector<NodeExit> unexpected_exits(const Results& results);

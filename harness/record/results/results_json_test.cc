@@ -39,7 +39,9 @@ TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
       "verdict plan target seed started zero_unix_ns repeat_command folder load_began_ns load_ended_ns ended_ns "
       "findings other_keys operations errors latencies_of_ok longest_stall_ns faults exits suspects seen_online frozen "
       "build coverage fingerprint overloaded_ns leader_inferred_from last_step_line firewall broken_rule "
-      "other_fingerprints missing");
+      "other_fingerprints missing title outage");
+  expect_all_described<Outage>("lagging from_ns to_ns logged");
+  expect_all_described<RepeatedLogLine>("node text times");
   expect_all_described<OutcomeCounts>("ok fail info");
   expect_all_described<FaultCounts>("injected with_effect");
   expect_all_described<Latencies>("p50_ns p99_ns max_ns");
@@ -149,7 +151,9 @@ TEST(ResultsJson, IsLaidOutForPeopleAndDiff) {
   "firewall": "",
   "broken_rule": null,
   "other_fingerprints": {},
-  "missing": []
+  "missing": [],
+  "title": "",
+  "outage": null
 }
 )");
 }

@@ -20,6 +20,7 @@
 #include "harness/report/html/group_table.h"
 #include "harness/report/html/log_tables.h"
 #include "harness/report/html/operation_explorer.h"
+#include "harness/report/html/outage_section.h"
 #include "harness/report/html/run_chart.h"
 #include "harness/report/html/sequence_diagram.h"
 #include "harness/report/html/witness_cycle.h"
@@ -94,27 +95,26 @@ Markup banner(const Results& results, const HistoryDigest& history) {
   TemplateList headlines;
   for (const auto& [label, text] : headlines_of(results, history))
     headlines.push_back({{"label", label}, {"text", elided(text, 600)}});
-  const auto worst = std::ranges::max_element(results.findings, {}, &Finding::verdict);
-  const bool violated = worst != results.findings.end() && worst->verdict >= Verdict::unavailable;
-  return render("report.html#banner",
-                {{"verdict", checker::to_string(results.verdict)},
-                 {"headline", verdict_word(results.verdict)},
-                 {"meaning", verdict_meaning(results.verdict, results.findings)},
-                 {"exit_code", static_cast<int>(exit_code_of(results.verdict))},
-                 {"expected", prose(results.broken_rule ? results.broken_rule->statement
-                                    : violated          ? promise_words(worst->check)
-                                                        : "")},
-                 {"observed", prose(violated ? elided(worst->summary, 400) : "")},
-                 {"headlines", headlines},
-                 {"missing", elided(fmt::to_string(fmt::join(results.missing, ", ")), 400)},
-                 {"plan", results.plan},
-                 {"target", results.target},
-                 {"seed", results.seed},
-                 {"started", results.started},
-                 {"load", duration_text(results.load_ended - results.load_began)},
-                 {"firewall", elided(results.firewall, 40)},
-                 {"inferred_from", elided(fmt::to_string(fmt::join(results.leader_inferred_from, ", ")), 100)},
-                 {"build", results.build.sha256.empty() ? "" : elided(build_text(results.build), 400)}});
+  const Finding* worst = decisive_finding(results);
+  const bool violated = worst != nullptr && worst->verdict >= Verdict::unavailable;
+  return render(
+      "report.html#banner",
+      {{"verdict", checker::to_string(results.verdict)},
+       {"headline", verdict_word(results.verdict)},
+       {"meaning", verdict_meaning(results.verdict, results.findings)},
+       {"exit_code", static_cast<int>(exit_code_of(results.verdict))},
+       {"expected", prose(violated ? violated_guarantee(results) : "")},
+       {"observed", prose(violated ? elided(results.title.empty() ? worst->summary : results.title, 400) : "")},
+       {"headlines", headlines},
+       {"missing", elided(fmt::to_string(fmt::join(results.missing, ", ")), 400)},
+       {"plan", results.plan},
+       {"target", results.target},
+       {"seed", results.seed},
+       {"started", results.started},
+       {"load", duration_text(results.load_ended - results.load_began)},
+       {"firewall", elided(results.firewall, 40)},
+       {"inferred_from", elided(fmt::to_string(fmt::join(results.leader_inferred_from, ", ")), 100)},
+       {"build", results.build.sha256.empty() ? "" : elided(build_text(results.build), 400)}});
 }
 
 Markup figures(const Results& results) {
@@ -300,6 +300,7 @@ std::string to_html(const Results& results, const HistoryDigest& history, const 
       {"findings", findings},
       {"broken_rule",
        results.broken_rule ? broken_rule_section(*results.broken_rule, links.requests_at_broken_rule) : ""},
+      {"outage", results.outage ? outage_section(*results.outage, history) : ""},
       {"causes", cause_list(results.suspects)},
       {"causality", causality_section(links.causality, history)},
       {"sequence", sequence_diagram(sequence, history)},

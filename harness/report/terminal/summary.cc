@@ -153,6 +153,7 @@ void write_verdict(Page& page, const Results& results, const std::vector<Headlin
   page.line(fmt::format("{}  {}", page.painted(results.verdict, verdict_word(results.verdict)),
                         for_terminal(verdict_meaning(results.verdict, results.findings))));
   page.gap();
+  if (!results.title.empty()) page.paragraph("  Observed", label_width + 2, results.title);
   for (const Headline& headline : headlines) page.paragraph("  " + headline.label, label_width + 2, headline.text);
   if (!results.missing.empty()) {
     page.paragraph("  Missing", label_width + 2,

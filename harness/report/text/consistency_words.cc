@@ -49,4 +49,12 @@ std::string promise_words(std::string_view check) {
   return sentence;
 }
 
+std::string violated_guarantee(const Results& failed) {
+  if (failed.broken_rule) return failed.broken_rule->statement;
+  if (failed.outage && !failed.outage->lagging.empty())
+    return "Every voter that is running and connected catches up with its leader.";
+  const std::string& check = decisive_finding(failed)->check;
+  return promise_words(failed.outage && check == "steps" ? "availability" : check);
+}
+
 }  // namespace ordeal::harness

@@ -8,6 +8,7 @@
 #include "checker/pipeline/check_kind.h"
 #include "harness/record/events/crash_report.h"
 #include "harness/record/events/failure_window.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {
@@ -56,6 +57,10 @@ std::vector<Headline> headlines_of(const Results& results, const HistoryDigest& 
   std::vector<Headline> headlines;
   if (results.verdict < checker::Verdict::unavailable || results.findings.empty()) return headlines;
   if (results.broken_rule) return headlines;  // its finding says more
+  if (results.outage && !results.outage->logged.empty()) {
+    const auto& [node, text, times] = results.outage->logged.front();
+    headlines.push_back({"Kept logging", fmt::format("{}, {} times: {}", node, grouped(times), text)});
+  }
   if (const auto overlap = overlap_near(failure_window(results, history), history.roles()))
     headlines.push_back({"Two leaders", overlap_text(*overlap)});
   const auto worst = std::ranges::max_element(results.findings, {}, &checker::Finding::verdict);

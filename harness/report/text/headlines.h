@@ -15,8 +15,9 @@ struct Headline {
   std::string label, text;
 };
 
-// "Two leaders", if the claims of two nodes alternated, and "Crash", if the first finding is about something else. A
-// deposed leader of an older term is common and legal, so it counts only near the failure.
+// "Kept logging" in an outage; "Two leaders", if the claims of two nodes alternated; and "Crash", if the first finding
+// is about something else. A deposed leader of an older term is common and legal, so it counts only near the
+// failure.
 std::vector<Headline> headlines_of(const Results& results, const HistoryDigest& history);
 
 }  // namespace ordeal::harness

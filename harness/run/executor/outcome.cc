@@ -65,6 +65,8 @@ ExecutedStep as_recorded(const script::Step& step, const StepOutcome& outcome, s
   if (!outcome.failed()) return played;
   played.result = StepResult::failed;
   played.expected = std::move(expected);
+  played.outage = outcome.outage;
+  played.lagging = outcome.lagging;
   played.verdict = outcome.end == StepEnd::violated      ? Verdict::invalid
                    : outcome.end == StepEnd::unavailable ? Verdict::unavailable
                                                          : Verdict::not_exercised;

@@ -81,9 +81,11 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
     if (!write.lacking.empty()) return outcome(StepEnd::missed, write.lacking);
     const nemesis::Nodes still = majority();  // a node may have crashed meanwhile
     if (still.empty()) return outcome(StepEnd::missed, no_majority);
-    return outcome(StepEnd::unavailable,
-                   fmt::format("no write succeeded within another {}, although {} were running and connected ({})",
-                               bound, fmt::join(still, ", "), write.seen));
+    const std::string although = fmt::format("although {} were running and connected", fmt::join(still, ", "));
+    StepOutcome stalled = outcome(StepEnd::unavailable, fmt::format("no write succeeded within another {}, {} ({})",
+                                                                    bound, although, write.seen));
+    stalled.outage = fmt::format("no write succeeded for {}, {}", bound, although);
+    return stalled;
   }
 
   const std::string serves = "the cluster still accepts writes";
@@ -93,9 +95,11 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   for (const MemberProgress& member : await_indexes(healthy, timeout)) {
     all_caught_up &= member.state == MemberProgress::State::converged;
     if (member.state != MemberProgress::State::behind) continue;
-    return outcome(StepEnd::unavailable,
-                   fmt::format("{}, a running and connected voter, did not catch up within another {}: {}", member.node,
-                               bound, member.detail));
+    StepOutcome behind = outcome(
+        StepEnd::unavailable, fmt::format("{}, a running and connected voter, did not catch up within another {}: {}",
+                                          member.node, bound, member.detail));
+    behind.lagging = member.node;
+    return behind;
   }
   // The configuration is part of the log, so voters that have committed the same entries must agree on it.
   if (all_caught_up && script::awaited<script::SameMembers>(step)) {

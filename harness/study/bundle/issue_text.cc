@@ -40,12 +40,13 @@ std::string markdown_list(const std::vector<std::string>& items) {
 }
 
 std::string issue_title(const Results& results) {
-  const checker::Finding& finding = reported_finding(results);
+  const checker::Finding& finding = *decisive_finding(results);
   std::string title = finding.summary;
   if (const auto& witness = finding.witness;
       witness && witness->transactions.empty() && witness->completion.f == "read")
     title = title.substr(0, title.find(": key "));
   re2::RE2::GlobalReplace(&title, R"( \((event \d+|and \d+ more[^)]*|nodes/[^)]*)\))", "");
+  if (results.outage) title = results.title;
   const std::string& version = results.build.version;
   return elided(fmt::format("{}{}: {}", results.target, version.empty() ? "" : " " + version, title), 160);
 }
@@ -71,9 +72,8 @@ std::string expected_behavior(const Results& results) {
   for (const auto& [anomaly, sentence] : invariants) {
     if (results.fingerprint.starts_with(fmt::format("status/{}/", anomaly))) return sentence;
   }
-  const std::string& check = reported_finding(results).check;
-  const std::string promise = promise_words(check);
-  return promise.empty() ? fmt::format("The check \"{}\" passes.", check) : promise;
+  const std::string promise = violated_guarantee(results);
+  return promise.empty() ? fmt::format("The check \"{}\" passes.", decisive_finding(results)->check) : promise;
 }
 
 IssueExcerpt witness_excerpt(const checker::Witness& witness) {
@@ -94,10 +94,12 @@ IssueExcerpt witness_excerpt(const checker::Witness& witness) {
 }
 
 std::string observed_section(const Issue& issue) {
-  const checker::Finding& finding = reported_finding(issue.results);
+  const checker::Finding& finding = *decisive_finding(issue.results);
   const bool is_explained = finding.witness && !finding.witness->explanation.empty();
-  std::string text =
-      "## Observed\n\n" + markdown_text(is_explained ? finding.witness->explanation : finding.summary) + "\n\n";
+  std::string text = "## Observed\n\n";
+  if (const std::string& title = issue.results.title; !title.empty() && title != finding.summary)
+    text += markdown_text(title) + "\n\n";
+  text += markdown_text(is_explained ? finding.witness->explanation : finding.summary) + "\n\n";
   text +=
       markdown_excerpt(finding.witness ? witness_excerpt(*finding.witness) : IssueExcerpt{"Evidence", finding.details});
   for (const IssueExcerpt& excerpt : issue.evidence) text += markdown_excerpt(excerpt);
@@ -159,12 +161,6 @@ std::string reproduce_section(const Issue& issue) {
 }
 
 }  // namespace
-
-const checker::Finding& reported_finding(const Results& failed) {
-  return *std::ranges::max_element(failed.findings, {}, [&](const checker::Finding& finding) {
-    return std::pair(finding.verdict, failed.fingerprint.starts_with(finding.check + "/"));
-  });
-}
 
 std::string issue_text(const Issue& issue) {
   const Results& results = issue.results;

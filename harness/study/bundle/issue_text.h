@@ -29,9 +29,6 @@ struct Issue {
   std::vector<Headline> headlines{};
 };
 
-// The finding that the fingerprint names.
-const checker::Finding& reported_finding(const Results& failed);
-
 std::string issue_text(const Issue& issue);
 
 }  // namespace ordeal::harness

@@ -27,7 +27,7 @@ using std::chrono::nanoseconds;
 
 // By this time, the failure had occurred.
 nanoseconds failure_deadline(const Results& results) {
-  const checker::Finding& finding = reported_finding(results);
+  const checker::Finding& finding = *decisive_finding(results);
   if (finding.witness) return finding.witness->completion.time;
   if (results.seen_online && results.seen_online->check == finding.check) return results.seen_online->time;
   const std::vector<NodeExit> crashes = unexpected_exits(results);
@@ -120,7 +120,7 @@ std::vector<std::string> issue_steps(const RecordedRun& run, const RunDirectory&
 
 // The log around the alarm, or else the last lines of the first node that crashed.
 IssueExcerpt crash_excerpt(const Results& results, const RunDirectory& folder) {
-  const checker::Finding& finding = reported_finding(results);
+  const checker::Finding& finding = *decisive_finding(results);
   std::string file;
   int alarm = 0;
   if (!finding.details.empty() &&
@@ -157,7 +157,7 @@ IssueExcerpt excerpt_of_text(const std::string& caption, const std::string& text
 
 std::vector<IssueExcerpt> evidence_excerpts(const Results& results, const RunDirectory& folder) {
   constexpr std::size_t max_operations = 6;
-  const checker::Finding& finding = reported_finding(results);
+  const checker::Finding& finding = *decisive_finding(results);
   std::vector<OperationExchanges> operations = load_exchanges(folder.path());
   const auto is_reported = [&](std::uint64_t event) -> bool {
     if (finding.witness) return std::ranges::count(finding.witness->operations, event, &checker::Event::index) > 0;

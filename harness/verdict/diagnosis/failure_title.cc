@@ -1,0 +1,100 @@
+#include "harness/verdict/diagnosis/failure_title.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checker/linearizability/witness/witness.h"
+#include "harness/record/events/failure_window.h"
+#include "harness/record/events/operations.h"
+#include "harness/text/quantities.h"
+#include "harness/verdict/diagnosis/clues.h"
+#include "harness/verdict/diagnosis/failing_group.h"
+#include "harness/verdict/diagnosis/symptom.h"
+
+namespace ordeal::harness {
+namespace {
+
+using checker::CheckKind;
+using std::chrono::nanoseconds;
+
+std::string stale_read_title(const checker::Witness& witness) {
+  const checker::Event* missed = newest_change(witness);
+  const std::string anomaly = checker::named_anomaly(witness);
+  if (!anomaly.starts_with("stale read") || witness.call.f != "read" || missed == nullptr) return "";
+  if (missed->node.empty() || serving_node(witness).empty()) return "";
+  return fmt::format("{}: {} returned {}{}, after {} had acknowledged the {} {}", anomaly, serving_node(witness),
+                     value_text(witness.completion.value), witness.key ? " for key " + *witness.key : "", missed->node,
+                     missed->f, (missed->f == "write" ? "of " : "") + value_text(missed->value));
+}
+
+// `check` found that the node was behind. Returns false if the status responses do not show that.
+bool describe_lag(const std::string& node, CheckKind check, const HistoryDigest& history, Results& results) {
+  const std::vector<FailureMoment> moments = history.moments_of(check);
+  const ProgressHistory& progress = history.progress();
+  const IndexSpan* own = moments.empty() ? nullptr : progress.at(node, moments.back().time);
+  if (own == nullptr) return false;
+  const nanoseconds end = moments.back().time;
+  const auto leads = [&](const std::string& other) {
+    const RoleSpan* role = history.roles().at(other, end);
+    return role != nullptr && role->leads();
+  };
+  const auto rank = [&](const auto& entry) {
+    const IndexSpan* span = progress.at(entry.first, end);
+    return std::pair(span == nullptr ? 0 : span->index, leads(entry.first));
+  };
+  const auto& ahead = *std::ranges::max_element(progress.nodes(), {}, rank);
+  const std::int64_t goal = rank(ahead).first;
+  if (goal <= own->index) return false;
+  const nanoseconds stay = std::min(own->last, end) - own->first;
+  const bool is_stuck = stay >= std::chrono::seconds(2);
+  results.title = fmt::format("{} {}: it {}, while {}{} reached {}", node,
+                              progress.nodes().at(node).back().index < goal ? "never caught up" : "caught up too late",
+                              is_stuck ? fmt::format("stayed at index {} for {}", own->index, duration_text(stay))
+                                       : fmt::format("only got to index {}", own->index),
+                              leads(ahead.first) ? "its leader " : "", ahead.first, goal);
+  results.outage = {.lagging = node, .from = is_stuck ? own->first : moments.front().time, .to = end};
+  return true;
+}
+
+void describe_outage(const checker::Finding& decisive, const HistoryDigest& history, const RunStages& stages,
+                     Results& results) {
+  const CheckKind kind = checker::check_kind(decisive.check);
+  const auto step = std::ranges::find(stages.steps, checker::Verdict::unavailable, &ExecutedStep::verdict);
+  const bool is_step = kind == CheckKind::steps && step != stages.steps.end();
+  if (is_step && describe_lag(step->lagging, kind, history, results)) return;
+  // A follower that is behind may also fail to serve a read.
+  const auto has_failed = [&](CheckKind check) {
+    return std::ranges::any_of(results.findings, [&](const checker::Finding& finding) {
+      return checker::check_kind(finding.check) == check && finding.verdict == checker::Verdict::unavailable;
+    });
+  };
+  const bool is_lag =
+      kind == CheckKind::convergence ||
+      (kind == CheckKind::liveness && has_failed(CheckKind::convergence) && !has_failed(CheckKind::final_write));
+  const auto behind = std::ranges::find(stages.members, MemberProgress::State::behind, &MemberProgress::state);
+  if (is_lag && behind != stages.members.end() && describe_lag(behind->node, CheckKind::convergence, history, results))
+    return;
+  Results only_decisive;
+  only_decisive.verdict = results.verdict;
+  only_decisive.findings = {decisive};
+  const std::vector<FailureMoment> moments = failure_window(only_decisive, history).moments;
+  const bool has_stalled = is_step ? !step->outage.empty() : kind != CheckKind::steps && kind != CheckKind::convergence;
+  if (!has_stalled || moments.empty()) return;
+  results.title = is_step ? step->outage : decisive.summary;
+  results.outage = {.from = moments.front().time, .to = moments.back().time};
+}
+
+}  // namespace
+
+void add_failure_title(Results& results, const HistoryDigest& history, const RunStages& stages) {
+  const checker::Finding* decisive = decisive_finding(results);
+  if (results.fingerprint.empty() || decisive == nullptr) return;
+  if (decisive->witness) {
+    results.title = stale_read_title(*decisive->witness);
+  } else if (symptom_of(results) == outage_symptom && !may_concern_other_group(results, history)) {
+    describe_outage(*decisive, history, stages, results);
+  }
+}
+
+}  // namespace ordeal::harness
