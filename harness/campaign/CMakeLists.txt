@@ -18,7 +18,7 @@ harness_library(campaign
     shards/slurm.cc
     summary/campaign_report.cc summary/campaign_summary.cc summary/dead_links.cc summary/failure_groups.cc
     summary/known_failures.cc summary/outcome.cc summary/regressions.cc summary/summary_html.cc
-    summary/summary_texts.cc summary/trend_plot.cc
+    summary/search_depth.cc summary/summary_texts.cc summary/trend_plot.cc
     sweep/attempts.cc sweep/campaign_sweeps.cc sweep/journal.cc sweep/run_sweep.cc sweep/sweep.cc sweep/sweep_report.cc
   LINK harness_study SQLite::SQLite3)
 
@@ -32,7 +32,7 @@ ordeal_test(harness_campaign_test PART_OF harness_test
     serve/site_test.cc
     shards/merge_test.cc shards/move_directory_test.cc shards/shards_test.cc
     summary/dead_links_test.cc summary/failure_groups_test.cc summary/known_failures_test.cc summary/outcome_test.cc
-    summary/regressions_test.cc summary/trend_plot_test.cc
+    summary/regressions_test.cc summary/search_depth_test.cc summary/trend_plot_test.cc
     sweep/attempts_test.cc
   LINK harness_campaign
   DEFINE MUTANTS="${PROJECT_SOURCE_DIR}/target-raftd/mutants")

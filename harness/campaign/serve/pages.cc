@@ -191,7 +191,7 @@ std::string campaigns_page(const std::vector<CampaignTally>& campaigns, int numb
 }
 
 std::string campaign_page(const CampaignSummary& night) {
-  return site_page(night.campaign.name, "serve.html#campaign",
+  return site_page(page_title(night), "serve.html#campaign",
                    {{"all", runs_url({.campaign = night.campaign.id})},
                     {"failed", runs_url({.campaign = night.campaign.id, .verdict = "failed"})},
                     {"report", to_sections(night, "")}});

@@ -174,6 +174,8 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
     night.load_s += run.load_s;
     if (run.outcome == RunStatus::inconclusive) night.silent_runs.push_back(run);
     if (!run.workload.empty()) workloads.insert(run.workload);
+    if (!run.target.empty() && std::ranges::count(night.builds, run.build, &TestedBuild::name) == 0)
+      night.builds.push_back({.name = run.build, .target = run.target, .identity = run.build_text});
   }
   night.silent = static_cast<int>(night.silent_runs.size());
   for (const auto& [build, conclusive] : build_is_conclusive) {

@@ -28,7 +28,7 @@ struct TrendRow {
   double first_verdict_s = 0;  // median over the failures that were seen under load; 0: there were none
 };
 
-// How often a situation came up in all runs of a night. Only campaign.json reports this.
+// How often a situation came up in all runs of a night.
 struct CampaignCoveragePoint {
   std::string name;
   std::uint64_t times = 0, runs = 0;
@@ -40,6 +40,12 @@ struct CampaignCoveragePoint {
 struct PlanTally {
   std::string plan{}, build{};
   std::uint64_t failed = 0, passed = 0, inconclusive = 0;  // harness failures count as inconclusive
+};
+
+// A build, as its runs recorded it.
+struct TestedBuild {
+  std::string name{}, target{};
+  std::string identity{};  // build_text()
 };
 
 struct SweepPage {
@@ -68,7 +74,8 @@ struct CampaignSummary {
   std::vector<std::string> missing{};  // as in Results, of any run
   std::vector<PlanTally> plans{};      // those with the most failed runs first
   std::vector<SweepPage> sweeps{};
-  std::string next_command{};  // set by the caller that knows the store (campaign_report.h)
+  std::vector<TestedBuild> builds{};  // those that have results
+  std::string next_command{};         // set by the caller that knows the store (campaign_report.h)
 
   int new_failures() const;  // how many groups are new
 };

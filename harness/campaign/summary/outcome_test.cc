@@ -32,8 +32,12 @@ TEST(CampaignOutcome, IsTheSameInEveryReport) {
   } table[] = {
       {[](CampaignSummary&) {}, 0, "no new failure; 3 runs passed"},
       {[](CampaignSummary& night) {
-         night.operations = {{"cas", 39, 0}, {"read", 9, 9}};
-         night.faults = {{"dns-failure", 2, 0}, {"kill leader", 1, 0}, {"kill one", 1, 1}};
+         night.operations = {{"cas", 39, 0}, {"read", 9, 9}, {"delete", 1, 0}};
+         night.faults = {{"clock", 1, 0},
+                         {"dns-failure all", 2, 0},
+                         {"dns-failure one", 1, 0},
+                         {"kill leader", 5, 0},
+                         {"kill one", 1, 1}};
        },
        0, "no new failure; 3 runs passed; never worked: cas operations, dns-failure faults"},
       {[](CampaignSummary& night) { night.silent = 1; }, 0, "no new failure; 3 runs passed, 1 inconclusive"},
@@ -96,8 +100,9 @@ TEST(CampaignOutcome, KeepsNamesAndMessagesAsText) {
   CampaignSummary night = green_night();
   night.campaign.name = hostile;
   night.recorded_problems = {{.kind = ProblemKind::build_failed, .subject = hostile, .text = hostile}};
+  night.builds = {{.name = hostile, .target = hostile, .identity = hostile}};
   add_failure(night, true);
-  night.failures.front().link = hostile;
+  night.failures.front().link = night.failures.front().runs.front().why = hostile;
   std::string markdown = to_markdown(night, "");
   const std::string quoted = "`<i>[x](y)'\\x1b`";
   for (std::size_t at = 0; (at = markdown.find(quoted)) != std::string::npos;) markdown.erase(at, quoted.size());

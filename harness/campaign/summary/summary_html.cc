@@ -7,6 +7,7 @@
 #include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
 #include "harness/campaign/summary/outcome.h"
+#include "harness/campaign/summary/search_depth.h"
 #include "harness/campaign/summary/summary_reports.h"
 #include "harness/campaign/summary/trend_plot.h"
 #include "harness/report/table.h"
@@ -127,6 +128,41 @@ Markup avoided_runs(const CampaignSummary& night) {
   return table.html();
 }
 
+TemplateList build_lines(const CampaignSummary& night) {
+  constexpr std::size_t most = 3;  // the failures must stay on the first screen
+  TemplateList lines;
+  for (const TestedBuild& build : night.builds) {
+    const bool is_rest = lines.size() == most;
+    lines.push_back(
+        {{"text", is_rest ? "and " + counted(night.builds.size() - most, "more build")
+                          : elided(fmt::format("{} ({}): {}", build.target, build.name, build.identity), 160)}});
+    if (is_rest) break;
+  }
+  return lines;
+}
+
+TemplateList failure_sentences(const CampaignSummary& night, const char* run_page) {
+  TemplateList items;
+  for (const FailureGroup& group : night.failures) {
+    items.push_back({{"status", status_of(group)},
+                     {"why", elided(group.runs.front().why, 220)},
+                     {"count", counted(group.runs.size(), "run")},
+                     {"run", run_link(group.runs.front(), run_page)}});
+  }
+  return items;
+}
+
+Markup search_depth(const CampaignSummary& night) {
+  if (night.passed + night.failed == 0) return {};
+  TemplateList figures, unreached;
+  for (const auto& [name, times, note] : raft_activities(night))
+    figures.push_back({{"name", name}, {"value", times ? grouped(*times) : "unknown"}, {"note", note}});
+  for (const std::string& sentence : unreached_points(night)) unreached.push_back({{"text", sentence}});
+  return render("campaign.html#depth", {{"figures", render("report.html#figures", {{"figures", figures}})},
+                                        {"unreached", unreached},
+                                        {"advice", search_length_advice(night)}});
+}
+
 const char* header_class(ExitCode code) {
   if (code == ExitCode::valid) return "valid";
   if (code == ExitCode::violated) return "invalid";
@@ -154,29 +190,34 @@ Markup to_sections(const CampaignSummary& night, const char* run_page) {
   for (const FailureGroup& group : night.failures) failures += failure_part(group, run_page);
   for (const KnownFailure& known : night.long_not_seen) not_seen += named_item(known.failure, known.link);
   for (const KnownFailure& known : night.expired) expired += named_item(known.failure, known.link);
-  return render("campaign.html#campaign", {{"style", header_class(outcome.code)},
-                                           {"name", night.campaign.name},
-                                           {"headline", headline(night)},
-                                           {"started", night.campaign.started},
-                                           {"load", seconds_text(night.load_s)},
-                                           {"seed", night.campaign.seed},
-                                           {"next", night.next_command},
-                                           {"problems", problems},
-                                           {"plans", plan_table(night.plans).html()},
-                                           {"trend", trend_plot(night.trend)},
-                                           {"failures", failures},
-                                           {"avoided", avoided_runs(night)},
-                                           {"has_known", !not_seen.empty() || !expired.empty()},
-                                           {"not_seen", not_seen},
-                                           {"expired", expired},
-                                           {"harness_failures", runs_without_verdict(night.harness_failures, run_page)},
-                                           {"coverage", coverage(night)},
-                                           {"inconclusive", runs_without_verdict(night.silent_runs, run_page)},
-                                           {"recent", recent_campaigns(night)}});
+  return render("campaign.html#campaign",
+                {{"style", header_class(outcome.code)},
+                 {"title", night.builds.empty() ? night.campaign.name : tested_systems(night)},
+                 {"name", night.campaign.name},
+                 {"builds", build_lines(night)},
+                 {"sentences", failure_sentences(night, run_page)},
+                 {"depth", search_depth(night)},
+                 {"headline", headline(night)},
+                 {"started", night.campaign.started},
+                 {"load", seconds_text(night.load_s)},
+                 {"seed", night.campaign.seed},
+                 {"next", night.next_command},
+                 {"problems", problems},
+                 {"plans", plan_table(night.plans).html()},
+                 {"trend", trend_plot(night.trend)},
+                 {"failures", failures},
+                 {"avoided", avoided_runs(night)},
+                 {"has_known", !not_seen.empty() || !expired.empty()},
+                 {"not_seen", not_seen},
+                 {"expired", expired},
+                 {"harness_failures", runs_without_verdict(night.harness_failures, run_page)},
+                 {"coverage", coverage(night)},
+                 {"inconclusive", runs_without_verdict(night.silent_runs, run_page)},
+                 {"recent", recent_campaigns(night)}});
 }
 
 std::string to_html(const CampaignSummary& night) {
-  return html_page(night.campaign.name, to_sections(night, "report.html"));
+  return html_page(page_title(night), to_sections(night, "report.html"));
 }
 
 }  // namespace ordeal::harness

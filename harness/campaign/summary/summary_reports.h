@@ -16,6 +16,9 @@ namespace ordeal::harness {
 // escaped.
 std::string headline(const CampaignSummary& night);
 
+std::string tested_systems(const CampaignSummary& night);  // "etcd, raftd"; not escaped
+std::string page_title(const CampaignSummary& night);      // "etcd: general"; not escaped
+
 ReportTable plan_table(const std::vector<PlanTally>& plans);
 
 // Links lead to folders beside the page.

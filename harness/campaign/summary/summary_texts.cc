@@ -6,11 +6,12 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <set>
 
 #include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
-#include "harness/campaign/numbered_run.h"
 #include "harness/campaign/summary/outcome.h"
+#include "harness/campaign/summary/search_depth.h"
 #include "harness/campaign/summary/summary_reports.h"
 #include "harness/report/junit.h"
 #include "harness/text/escape.h"
@@ -37,27 +38,23 @@ std::string plain_or_code(const std::string& text, std::string_view harmless) {
   return is_plain ? text : code(text);
 }
 
-// The kinds of operations and faults that were tried and did not work in any run.
+// The kinds of operations and faults that were tried too often to have failed by chance, and did not work in any run.
 std::vector<std::string> never_worked(const CampaignSummary& night) {
   std::vector<std::string> kinds;
-  for (const auto& [rows, noun] : {std::pair(&night.operations, " operations"), std::pair(&night.faults, " faults")}) {
-    std::map<std::string, std::uint64_t> worked;
-    for (const CoverageRow& row : *rows) {
-      if (row.times > 0) worked[row.what.substr(0, row.what.find(' '))] += row.with_effect;  // "kill leader" is a kill
+  const auto add = [&](const std::vector<CoverageRow>& rows, const char* noun, std::uint64_t min_attempts) {
+    std::map<std::string, CoverageRow> sums;
+    for (const CoverageRow& row : rows) {
+      CoverageRow& sum = sums[row.what.substr(0, row.what.find(' '))];  // "kill leader" is a kill
+      sum.times += row.times;
+      sum.with_effect += row.with_effect;
     }
-    for (const auto& [kind, count] : worked) {
-      if (count == 0) kinds.push_back(valid_utf8(kind) + noun);
+    for (const auto& [kind, sum] : sums) {
+      if (sum.with_effect == 0 && sum.times >= min_attempts) kinds.push_back(valid_utf8(kind) + noun);
     }
-  }
+  };
+  add(night.operations, " operations", /*min_attempts=*/10);
+  add(night.faults, " faults", /*min_attempts=*/3);
   return kinds;
-}
-
-// The generator needs about this many runs to try each of its activities once.
-bool is_too_short(const CampaignSummary& night) {
-  constexpr std::uint64_t min_runs = 20;
-  std::uint64_t runs = 0;
-  for (const PlanTally& row : night.plans) runs += row.plan == sweep_scenario ? 0 : row.passed + row.failed;
-  return defines_search(night.campaign.definition) && runs < min_runs;
 }
 
 // `quote` escapes the text of the problem.
@@ -209,6 +206,7 @@ std::string coverage_markdown(const CampaignSummary& night) {
     text += fmt::format("- Code of build {}: {}.{}\n", code(build.name), totals_text(build.totals),
                         note.empty() ? "" : " " + plain_or_code(note, " ,.;-") + ".");
   }
+  if (const std::string advice = search_length_advice(night); !advice.empty()) text += "- " + advice + "\n";
   return text.empty() ? "" : "\nCoverage:\n" + text;
 }
 
@@ -218,8 +216,19 @@ std::string headline(const CampaignSummary& night) {
   return headline_with(night, [](const std::string& text) { return text; });
 }
 
+std::string tested_systems(const CampaignSummary& night) {
+  std::set<std::string> targets;
+  for (const TestedBuild& build : night.builds) targets.insert(build.target);
+  return fmt::to_string(fmt::join(targets, ", "));
+}
+
+std::string page_title(const CampaignSummary& night) {
+  return night.builds.empty() ? night.campaign.name : tested_systems(night) + ": " + night.campaign.name;
+}
+
 std::string to_markdown(const CampaignSummary& night, const std::string& folder) {
   std::string text = fmt::format("**{}**: {}\n", plain_or_code(night.campaign.name, "-"), headline_with(night, code));
+  if (!night.builds.empty()) text += fmt::format("\nTested: {}\n", plain_or_code(tested_systems(night), " ,-"));
   for (const Problem& problem : outcome_of(night).problems) {
     text += fmt::format("\n- {}: {}\n", problem_name(problem.kind), code(problem.text));
   }

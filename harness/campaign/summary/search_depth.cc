@@ -1,0 +1,93 @@
+#include "harness/campaign/summary/search_depth.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "checker/coverage/situations.h"
+#include "harness/campaign/numbered_run.h"
+#include "harness/text/quantities.h"
+
+namespace ordeal::harness {
+namespace {
+
+const CampaignCoveragePoint* find_point(const CampaignSummary& night, std::string_view name) {
+  const auto found = std::ranges::find(night.situations, name, &CampaignCoveragePoint::name);
+  return found == night.situations.end() ? nullptr : &*found;
+}
+
+// Of the build that has the fewest. The runs of a sweep are left out, because they repeat one scenario.
+std::uint64_t conclusive_search_runs(const CampaignSummary& night) {
+  std::map<std::string, std::uint64_t> by_build;
+  for (const PlanTally& row : night.plans)
+    by_build[row.build] += row.plan == sweep_scenario ? 0 : row.passed + row.failed;
+  const auto fewest = std::ranges::min_element(by_build, {}, [](const auto& entry) { return entry.second; });
+  return fewest == by_build.end() ? 0 : fewest->second;
+}
+
+}  // namespace
+
+std::vector<RaftActivity> raft_activities(const CampaignSummary& night) {
+  const auto hits = [&](std::string_view name) {
+    const CampaignCoveragePoint* point = find_point(night, name);
+    return point == nullptr ? std::nullopt : std::optional(point->times);
+  };
+  const auto effective = [&](std::initializer_list<std::string_view> kinds) {
+    std::uint64_t times = 0;
+    for (const CoverageRow& row : night.faults)
+      times += std::ranges::count(kinds, row.what.substr(0, row.what.find(' '))) > 0 ? row.with_effect : 0;
+    return times;
+  };
+  return {{"elections", hits(checker::election_under_load), "while clients were writing"},
+          {"crashes", effective({"kill", "power-failure", "crash-loop"}), "kills and power failures"},
+          {"partitions", effective({"partition"}), "that dropped packets"},
+          {"snapshots", hits("caught-up-by-snapshot"), "installed by a follower"},
+          {"log truncations", hits("entries-truncated"), "seen in a node's status"},
+          {"membership changes", effective({"membership"}), "that took effect"}};
+}
+
+std::vector<std::string> unreached_points(const CampaignSummary& night) {
+  std::vector<std::string> sentences;
+  if (night.situations.empty()) return sentences;  // no run has results
+  for (const checker::Situation& situation : checker::situations()) {
+    const CampaignCoveragePoint* point = find_point(night, situation.name);
+    if (point != nullptr && point->times > 0) continue;
+    const char* field = situation.needs == checker::Needs::leaders    ? "leader"
+                        : situation.needs == checker::Needs::commits  ? "status.commit_index"
+                        : situation.needs == checker::Needs::log_ends ? "status.last_log_index"
+                                                                      : "status.log_base";
+    sentences.push_back(
+        fmt::format("{} ({})", situation.words,
+                    point != nullptr ? point->why_never : fmt::format("cannot be seen without {}", field)));
+  }
+  return sentences;
+}
+
+bool is_too_short(const CampaignSummary& night) {
+  constexpr std::uint64_t min_runs = 20;
+  return defines_search(night.campaign.definition) && conclusive_search_runs(night) < min_runs;
+}
+
+// A failure that occurs in 1 of n runs stays hidden for 3n runs with a probability of 5%.
+std::string search_length_advice(const CampaignSummary& night) {
+  constexpr std::uint64_t rare = 1000, needed = 3 * rare;  // see the rates in docs/results/bugs-found.md
+  const std::uint64_t runs = conclusive_search_runs(night);
+  if (!defines_search(night.campaign.definition) || night.new_failures() > 0 || runs == 0) return "";
+  std::string text =
+      is_too_short(night)
+          ? "This search is too short to rule out even a frequent failure."
+          : fmt::format("These {} would have found, with 95% confidence, a failure that occurs in 1 of {}.",
+                        counted(runs, "run"), counted(runs / 3, "run"));
+  if (runs >= needed) return text;
+  const double minutes = night.campaign.spent_s / 60 * needed / static_cast<double>(runs);
+  const std::string budget = minutes > 120 ? fmt::format("{}h", std::ceil(minutes / 60))
+                                           : fmt::format("{}m", std::max(1.0, std::ceil(minutes)));
+  return text + fmt::format(
+                    " A bug in a mature system may need {} runs to occur once. At this pace, finding it takes "
+                    "at least --budget {}.",
+                    grouped(rare), budget);
+}
+
+}  // namespace ordeal::harness

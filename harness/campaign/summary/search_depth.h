@@ -1,0 +1,33 @@
+// What a campaign's passes are worth: what it did to the cluster, what it never reached, and how long a search must be
+// to mean something. Pure; any thread.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/campaign/summary/campaign_summary.h"
+
+namespace ordeal::harness {
+
+struct RaftActivity {
+  std::string name;                    // "elections"
+  std::optional<std::uint64_t> times;  // nullopt: the target does not report enough to count it
+  std::string note;                    // what exactly was counted
+};
+
+std::vector<RaftActivity> raft_activities(const CampaignSummary& night);
+
+// One sentence for each coverage point that no run reached, or that the target cannot show.
+std::vector<std::string> unreached_points(const CampaignSummary& night);
+
+// Whether it is a search with too few runs for the generators to try each of their activities once.
+bool is_too_short(const CampaignSummary& night);
+
+// Which failures the passes rule out, and the budget that a rare bug needs. Empty: it is no search, or has found a new
+// failure.
+std::string search_length_advice(const CampaignSummary& night);
+
+}  // namespace ordeal::harness

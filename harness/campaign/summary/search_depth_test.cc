@@ -1,0 +1,55 @@
+#include "harness/campaign/summary/search_depth.h"
+
+#include <gmock/gmock.h>
+
+namespace ordeal::harness {
+namespace {
+
+using testing::HasSubstr;
+
+CampaignSummary ten_minute_search(std::uint64_t storms) {
+  return {.campaign = {.spent_s = 600, .definition = "; seeds []; storm "},
+          .plans = {{.plan = "storm", .build = "a", .passed = storms},
+                    {.plan = "storm", .build = "b", .passed = 2 * storms},
+                    {.plan = "sweep", .build = "a", .passed = 5000}}};
+}
+
+TEST(SearchDepth, DerivesTheBudgetFromTheBuildWithTheFewestGeneratedRuns) {
+  const struct {
+    std::uint64_t storms;
+    const char *says, *ends_with;
+  } table[] = {{10, "too short", "--budget 50h."},
+               {300, "1 of 100 runs", "--budget 100m."},
+               {6000, "6,000 runs", "1 of 2,000 runs."}};
+  for (const auto& [storms, says, ends_with] : table) {
+    EXPECT_THAT(search_length_advice(ten_minute_search(storms)),
+                testing::AllOf(HasSubstr(says), testing::EndsWith(ends_with)));
+  }
+}
+
+TEST(SearchDepth, GivesNoAdviceAfterAFailureOrForFixedTests) {
+  CampaignSummary failed = ten_minute_search(300), fixed = failed;
+  failed.failures.emplace_back();
+  fixed.campaign.definition.clear();
+  EXPECT_EQ(search_length_advice(failed), "");
+  EXPECT_EQ(search_length_advice(fixed), "");
+}
+
+TEST(SearchDepth, TellsWhatNeverHappenedFromWhatTheTargetCannotShow) {
+  const CampaignSummary night{.faults = {{"kill leader", 5, 4}, {"power-failure", 2, 2}, {"pause", 9, 9}},
+                              .situations = {{.name = "election-under-load", .times = 7},
+                                             {.name = "entries-truncated", .why_never = "not reached in any run"}}};
+  std::map<std::string, std::optional<std::uint64_t>> times;
+  for (const RaftActivity& activity : raft_activities(night)) times[activity.name] = activity.times;
+  EXPECT_EQ(times["elections"], 7U);
+  EXPECT_EQ(times["crashes"], 6U);
+  EXPECT_EQ(times["log truncations"], 0U);
+  EXPECT_EQ(times["snapshots"], std::nullopt);
+  EXPECT_THAT(unreached_points(night),
+              testing::AllOf(testing::Contains(HasSubstr("its log (not reached in any run)")),
+                             testing::Contains(HasSubstr("snapshot (cannot be seen without status.log_base)")),
+                             testing::Not(testing::Contains(HasSubstr("was elected")))));
+}
+
+}  // namespace
+}  // namespace ordeal::harness
