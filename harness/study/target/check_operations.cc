@@ -73,7 +73,7 @@ TargetTestResult check_round_trips(const ClientOptions& options, const std::stri
     return {TestStatus::failed, result.label,
             fmt::format("{}: {}; expected ok {}", text,
                         outcome.ok() ? "ok " + value_text(outcome.value) : outcome.error, value_text(value)),
-            outcome.requests, result.hint};
+            outcome.requests, encoding_hint(outcome.value, value, result.hint)};
   }
   return result;
 }
@@ -138,7 +138,9 @@ TargetTestResult check_one_node(const ClusterClient& client, const nemesis::Node
     if (operation.f == "read" && !outcome.value.is_nil() && outcome.value != checker::Value(1)) {
       return {TestStatus::failed, label, "a read returned " + value_text(outcome.value) + " after a write of 1",
               outcome.requests,
-              rule_hint(client, "narrow `value`, or add a rule that matches this response to `responses`", "")};
+              encoding_hint(
+                  outcome.value, 1,
+                  rule_hint(client, "narrow `value`, or add a rule that matches this response to `responses`", ""))};
     }
   }
   return result;

@@ -69,16 +69,22 @@ TargetTestResult check_status_probe(const Target& target, NodeProcesses& cluster
                    probes.listed_group.empty() ? response.body : entry_of_group(response.body, probes.listed_group))
           .value_or(boost::json::object());
   std::vector<std::string> missing;
+  std::string declaration;
   for (const char* field : {"role", "term", "commit_index", "applied_index", "last_log_index", "state_hash"}) {
     if (reports(target, field) && !status.contains(field)) missing.emplace_back(field);
+    if (status.contains(field)) declaration += fmt::format(", {0}: {0}", field);
   }
   if (missing.empty()) {
     return {TestStatus::passed, "status", node + " reports " + printable(boost::json::serialize(status), 160)};
   }
-  return {TestStatus::failed,
-          "status",
-          fmt::format("{} does not report {}", node, fmt::join(missing, ", ")),
-          {traced_probe(probe.question, response)}};
+  const std::string text = fmt::format("{} does not report {}", node, fmt::join(missing, ", "));
+  // `status: PATH` declares no fields, and a server needs only these two.
+  if (!target.status_reading && status.contains("role") && status.contains("term")) {
+    return {TestStatus::skipped, "status",
+            fmt::format("{}; so that no step waits for these, set `status: {{path: {}{}}}`", text, target.status_path,
+                        declaration)};
+  }
+  return {TestStatus::failed, "status", text, {traced_probe(probe.question, response)}};
 }
 
 TargetTestResult check_groups(const Target& target, NodeProcesses& cluster) {

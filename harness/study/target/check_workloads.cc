@@ -10,7 +10,9 @@
 
 #include "checker/formats/event_fields.h"
 #include "harness/cluster/adapter/adapter.h"
+#include "harness/cluster/clients/wire_value.h"
 #include "harness/record/events/operations.h"
+#include "harness/transport/base64.h"
 #include "workloads/workload.h"
 
 namespace ordeal::harness {
@@ -40,10 +42,18 @@ TargetTestResult compare_with_example(const std::string& workload, const workloa
   }
   text += fmt::format("; expected {}{}", checker::name_of(expected.type),
                       expected.seen ? " " + value_text(*expected.seen) : "");
-  return {TestStatus::failed, workload, text, std::move(outcome.requests)};
+  return {TestStatus::failed, workload, text, std::move(outcome.requests),
+          expected.seen ? encoding_hint(outcome.value, *expected.seen, "") : ""};
 }
 
 }  // namespace
+
+std::string encoding_hint(const checker::Value& read, const checker::Value& written, const std::string& otherwise) {
+  const std::string* text = read.get_if<std::string>();
+  const std::optional<std::string> decoded = text != nullptr ? from_base64(*text) : std::nullopt;
+  const bool is_encoded = decoded && history_value(*decoded) == written;
+  return is_encoded ? "the server returns values in base64; add `encoding: base64` to the read" : otherwise;
+}
 
 TracedOutcome perform_once(ClientOptions options, const workloads::Operation& operation,
                            std::chrono::nanoseconds timeout) {

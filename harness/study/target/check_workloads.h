@@ -22,6 +22,9 @@ struct TracedOutcome : Outcome {
 TracedOutcome perform_once(ClientOptions options, const workloads::Operation& operation,
                            std::chrono::nanoseconds timeout);
 
+// The hint for a read that did not return the written value: to decode base64 if that explains it, else `otherwise`.
+std::string encoding_hint(const checker::Value& read, const checker::Value& written, const std::string& otherwise);
+
 // Why the client cannot send a request (read, write, cas, increment), as part of a sentence; empty: it can.
 using WhyNotAble = std::function<std::string(const std::string& f)>;
 

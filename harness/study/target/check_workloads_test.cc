@@ -33,6 +33,13 @@ TEST(WorkloadExamples, PassOnACorrectServer) {
   EXPECT_EQ(of_register(check_workloads({.address = server.address()}, able, 60s)), expected);
 }
 
+TEST(EncodingHint, NamesBase64OnlyIfItExplainsTheValue) {
+  EXPECT_THAT(encoding_hint("MTk=", 19, "other"), testing::HasSubstr("encoding: base64"));
+  for (const checker::Value& read :
+       {checker::Value("MTg="), checker::Value("19!"), checker::Value(18), checker::Value()})
+    EXPECT_EQ(encoding_hint(read, 19, "other"), "other");
+}
+
 TEST(WorkloadExamples, FailWithTheExpectedOutcomeAndTheRequest) {
   const RefusingPort nobody;
   const std::vector<TargetTestResult> results = check_workloads({.address = nobody.address()}, able, 60s);
