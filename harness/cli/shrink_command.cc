@@ -81,6 +81,11 @@ int shrink(const ShrinkFlags& flags) {
                        .control = flags.control.empty() ? fs::path() : fs::absolute(flags.control),
                        .is_regression = flags.regression});
   if (interrupted()) os::log_info("interrupted; the result may not be minimal");
+  if (!small.too_rare.empty()) {
+    if (::access(folder.path().c_str(), W_OK) == 0) write_file(folder.not_shrunk(), small.too_rare);
+    if (!is_simulated(folder))
+      os::log_info("hint: a campaign with --deterministic finds failures that repeat exactly, however rare they are");
+  }
   if (small.plan) {
     write_file(file, small.plan->text);
     fmt::print("faults       {0} (originally {1})\nfails        {2}\nplan         {3}\nrepeat       {4} run {3}{5}\n",
@@ -93,12 +98,16 @@ int shrink(const ShrinkFlags& flags) {
   if ((small.plan || small.scenario) && !flags.control.empty())
     fmt::print("control      passed on {}\n", flags.control);
   // A scenario that was shrunk deterministically may fail only with this seed and build.
-  if (small.scenario && run.test.clock.is_simulated && !flags.regression) {
-    CommandArguments again{"shrink", flags.run, "--regression"};
+  const bool is_exact = small.scenario && run.test.clock.is_simulated && !flags.regression;
+  const bool can_shrink_exactly =
+      !small.too_rare.empty() && can_replay_exactly(folder) && !exists(folder.shrunk_scenario());
+  if (can_shrink_exactly || (is_exact && !exists(folder.not_shrunk()))) {
+    CommandArguments again{"shrink", flags.run};
+    if (is_exact) again.emplace_back("--regression");
     if (!flags.binary.empty()) again.push_back("--binary=" + flags.binary);
     if (!flags.control.empty()) again.push_back("--control=" + flags.control);
     print_next(again);
-  } else if (small.scenario) {
+  } else if (small.scenario && !is_exact) {
     fmt::print("next         install -D -m 644 {} {}  # the jobs of `ordeal init --ci` run it\n",
                shell_word(as_typed(scenario)), shell_word(unused_regression_file(run.results->fingerprint)));
   } else {

@@ -187,8 +187,8 @@ void add_test_request_flags(CLI::App& app, TestRequest& request) {
   add_deterministic(app, request.deterministic);
   app.add_option("--simulation", request.simulation, "Repeat the run of this simulation.json")->group("");
   app.add_flag("--compact", request.compact,
-               "Save disk space: discard the history and node files of a valid or not-exercised run, and compress the "
-               "history of any other run");
+               "Save disk space: discard the history and node files of a valid run, and compress the history of any "
+               "other run");
   add_store(app, request.store, "the runs");
   add_jepsen_flags(app, request.overrides);
 }

@@ -115,6 +115,10 @@ checker::Finding ExerciseCheck::finding(const std::vector<FaultSpan>& faults) co
     (one.is_relied_on ? finding.details : finding.not_checked).push_back(one.sentence);
   if (finding.details.empty()) return finding;
   finding.verdict = checker::Verdict::not_exercised;
+  if (!anyone_wrote_ && !has_commands_ && !operations_.empty())
+    finding.details.emplace_back(
+        "no write succeeded: look for an election in the nodes' logs; if they started too late, define `ready`, or "
+        "raise `elects-within`");
   finding.details.push_back(finding.summary);
   finding.summary = finding.details.front();
   finding.details.erase(finding.details.begin());

@@ -61,6 +61,8 @@ void leave_results(const RunDirectory& folder) {
                                 folder.shrunk_plan(),
                                 folder.shrunk_scenario(),
                                 folder.regression(),
+                                folder.not_shrunk(),
+                                folder.target_origin(),
                                 folder.path() / coverage_directory,
                                 folder.path() / points_file};
   std::vector<fs::path> others;
@@ -71,8 +73,7 @@ void leave_results(const RunDirectory& folder) {
 }
 
 void compact_run(const RunDirectory& folder, checker::Verdict verdict) {
-  const bool green = verdict == checker::Verdict::valid || verdict == checker::Verdict::not_exercised;
-  if (green) return leave_results(folder);
+  if (verdict == checker::Verdict::valid) return leave_results(folder);
   pack_history(folder);
   for_each_file(folder, make_sparse);
 }

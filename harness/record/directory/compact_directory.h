@@ -17,8 +17,8 @@ void pack_history(const RunDirectory& folder);
 // afterwards, since their links lead to files that existed before.
 void leave_results(const RunDirectory& folder);
 
-// What `compact` means for a finished run: one that is valid, or would prove nothing, keeps only its results; any other
-// one keeps everything, in less room.
+// What `compact` means for a finished run: a valid one keeps only its results. Any other one keeps everything, in less
+// space, because only the logs explain why a run was inconclusive.
 void compact_run(const RunDirectory& folder, checker::Verdict verdict);
 
 std::uint64_t bytes_of(const RunDirectory& folder);  // what its files take on the disk

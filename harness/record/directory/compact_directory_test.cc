@@ -74,6 +74,11 @@ TEST_F(SmallFolderTest, ALogThatIsMostlyZerosTakesLittleRoomAndIsReadAsBefore) {
   EXPECT_EQ(read_file(folder_.path() / "nodes/n1/data/log"), log);
 }
 
+TEST_F(SmallFolderTest, AnInconclusiveRunKeepsItsLogs) {
+  compact_run(folder_, checker::Verdict::not_exercised);
+  EXPECT_THAT(files(), testing::IsSupersetOf({"ordeal.log", "nodes", "history.jsonl.zst"}));
+}
+
 TEST_F(SmallFolderTest, OfAFailureNothingIsMissing) {
   compact_run(folder_, checker::Verdict::invalid);
   EXPECT_THAT(files(), UnorderedElementsAre("plan.yaml", "target.yaml", "schedule.jsonl", "results.json", "ordeal.log",

@@ -39,6 +39,9 @@ class RunDirectory {
   std::filesystem::path shrunk_plan() const { return path_ / "shrunk.yaml"; }
   std::filesystem::path shrunk_scenario() const { return path_ / "shrunk-scenario.yaml"; }
   std::filesystem::path regression() const { return path_ / "regression.yaml"; }
+  std::filesystem::path not_shrunk() const { return path_ / "not-shrunk.txt"; }  // why `ordeal shrink` gave up
+  // How the user named the target. Bundles omit it, because it is a local path.
+  std::filesystem::path target_origin() const { return path_ / "target-origin.txt"; }
   std::filesystem::path experiments() const { return path_ / "experiments.json"; }
   std::filesystem::path causality() const { return path_ / "causality.json"; }
   std::filesystem::path results() const { return path_ / "results.json"; }

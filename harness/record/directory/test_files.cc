@@ -40,9 +40,21 @@ std::optional<TestManifest> read_test_manifest(const std::filesystem::path& file
 
 }  // namespace
 
+std::string original_target(const std::string& target) {
+  const RunDirectory run(std::filesystem::path(target).parent_path());
+  std::error_code ignored;
+  if (run.target() != target || !exists(run.target_origin(), ignored)) return target;
+  const std::string origin = read_file(run.target_origin());
+  if (!origin.starts_with('/')) return origin.empty() ? target : origin;
+  const std::string without_group = origin.substr(0, origin.rfind('@'));
+  return std::filesystem::exists(origin, ignored) || std::filesystem::is_regular_file(without_group, ignored) ? origin
+                                                                                                              : target;
+}
+
 void write_test(const Test& test, const RunDirectory& directory) {
   write_file(directory.plan(), to_yaml(test.settings()));
   write_file(directory.target(), test.target.yaml);
+  if (!test.target.origin.empty()) write_file(directory.target_origin(), original_target(test.target.origin));
   if (test.policy.is_schedule) {
     write_file(directory.schedule(), nemesis::to_json_lines(schedule_in(test.script)));
   } else {

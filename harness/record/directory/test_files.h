@@ -9,6 +9,9 @@
 
 namespace ordeal::harness {
 
+// If `target` is the copy in a run directory, and the user's own file still exists, returns that file or its name.
+std::string original_target(const std::string& target);
+
 void write_test(const Test& test, const RunDirectory& directory);
 
 // Also reads directories without test.json. `inspect` may add what the target's adapter supports, before the script is

@@ -220,6 +220,7 @@ struct TargetFile {
   std::string yaml;      // the complete text, which needs no other file
   std::string source{};  // the file and its bases, with ${here}, and without comments or a measured calibration
   std::filesystem::path directory{};  // the value of ${here}
+  std::string origin{};               // loads the file again from any directory: a name, or an absolute path
 };
 TargetFile load_target_file(const std::string& name, const std::filesystem::path& config_directory);
 Target load_target(const std::string& name, const std::filesystem::path& config_directory);

@@ -138,6 +138,8 @@ TargetFile load_target_file(const std::string& name, const fs::path& config_dire
                   .yaml = std::move(document.text),
                   .source = std::move(document.source),
                   .directory = fs::absolute(find_target(name, config_directory)).lexically_normal().parent_path()};
+  const std::string written = target_and_group(name, config_directory).first;
+  file.origin = find_target(name, config_directory) == written ? fs::absolute(name).lexically_normal().string() : name;
   if (document.composed) file.yaml = document_yaml(document.root);
   return file;
 }

@@ -221,7 +221,7 @@ std::vector<std::string> hints_for(const Issue& issue, const RunDirectory& folde
   if (is_simulated(folder))
     hints.emplace_back(
         "With the same builds of ordeal and the server, `ordeal replay BUNDLE --recorded` repeats the run exactly.");
-  if (issue.shrunk.empty() && issue.results.plan != regression_name)
+  if (issue.shrunk.empty() && issue.results.plan != regression_name && !exists(folder.not_shrunk()))
     hints.emplace_back("To minimize the steps, run `ordeal shrink RUN --regression` and write the bundle again.");
   if (issue.results.build.version.empty())
     hints.emplace_back("The target defines no `version`, so specify it with --tested-version.");

@@ -33,11 +33,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
+// The target is a copy, so the usual advice to edit it would not help.
+fs::path replayed_binary(const std::string& instead, Target target) {
+  target.install_hint += fmt::format("{}pass its path with --binary", target.install_hint.empty() ? "" : "; or ");
+  return target_binary(instead, target);
+}
+
 // Prefers the program of the recorded run to the target's. Returns whether the build is the recorded one.
 bool choose_build(const ReplayRequest& flags, RecordedRun& run) {
   const Target& target = run.test.target.target;
   const bool there = fs::exists(run.build.program);
-  const fs::path binary = target_binary(flags.binary.empty() && there ? run.build.program : flags.binary, target);
+  const fs::path binary = replayed_binary(flags.binary.empty() && there ? run.build.program : flags.binary, target);
   const std::string sum = build_of(target, binary).sha256;
   if (!run.build.sha256.empty() && sum != run.build.sha256) {
     os::log_info("note: {} differs from the binary of the recorded run",
@@ -145,7 +151,7 @@ bool bundle_repeats_exactly(const RunDirectory& bundle, const ReplayRequest& fla
   const RecordedRun run = read_reproducer(bundle);
   const Target& target = run.test.target.target;
   return (run.shrunk.empty() || flags.recorded) &&
-         build_of(target, target_binary(flags.binary, target)).sha256 == run.build.sha256;
+         build_of(target, replayed_binary(flags.binary, target)).sha256 == run.build.sha256;
 }
 
 }  // namespace
@@ -194,7 +200,11 @@ int replay_run(const ReplayRequest& flags) {
   print_tally(tally, run);
   if (is_recorded && !is_bundle(source))
     save_rate(source, run, run.test.script != as_recorded, tally.among_conclusive());
-  print_step_after_replay(run, failed_run, source);
+  if (tally.harness_failures == times) {
+    print_next(target_check_command(as_typed(source.target()), as_typed(run.test.build)));
+  } else {
+    print_step_after_replay(run, failed_run, source);
+  }
   if (!tally.fingerprints.empty()) return static_cast<int>(ExitCode::violated);
   if (tally.harness_failures > 0) return static_cast<int>(ExitCode::harness_failure);
   return static_cast<int>(tally.rate.runs < times ? ExitCode::inconclusive : ExitCode::valid);

@@ -88,8 +88,11 @@ class Shrinker {
   ShrunkRun give_up() const {
     if (interrupted()) {
       options_.report("interrupted or out of time before the failure was reproduced");
-    } else if (any_conclusive_ && !has_failed_control_) {
-      options_.report("the failure reproduces too rarely to be shrunk; measure its rate with `ordeal replay`");
+    } else if (all_runs_.runs > 0 && !has_failed_control_) {
+      const std::string why = fmt::format("the failure recurred in {} of {} with new seeds, too rarely to be shrunk",
+                                          all_runs_.failed, counted(static_cast<std::uint64_t>(all_runs_.runs), "run"));
+      options_.report(why);
+      return {.too_rare = why};
     }
     return {};
   }
@@ -217,7 +220,8 @@ class Shrinker {
     last_rate_ = rate_of(tally);
     if (last_rate_.runs == 0 && tally.inconclusive > 0)
       options_.report("all runs were inconclusive: " + tally.last_reason);
-    any_conclusive_ |= last_rate_.runs > 0;
+    all_runs_.failed += last_rate_.failed;
+    all_runs_.runs += last_rate_.runs;
     return last_rate_;
   }
 
@@ -260,7 +264,8 @@ class Shrinker {
   BatchOptions batch_ = options_.batch;
   const Clock::time_point start_ = Clock::now();
   MakeCandidate make_candidate_ = candidate_of_steps;
-  bool any_conclusive_ = false, has_failed_control_ = false;
+  bool has_failed_control_ = false;
+  Rate all_runs_;
   std::uint64_t seeds_used_ = 0;             // no seed is used twice, or the search would adapt the script to it
   Rate last_rate_;                           // of the last batch
   std::multiset<std::string> last_effects_;  // of the last batch; see Measured

@@ -39,6 +39,7 @@ struct Shrunk {
 struct ShrunkRun {
   std::optional<Shrunk> plan{};      // for a run of a plan
   std::optional<Shrunk> scenario{};  // for a plan, only if one fixed schedule of its faults also fails
+  std::string too_rare{};            // the reported reason, if that is why both are empty
 };
 
 // The reason, with a hint; empty: the run can be shrunk.
