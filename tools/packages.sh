@@ -19,6 +19,8 @@ lint_packages=(clang-format-19 clang-tidy-19 clang-19 libclang-19-dev llvm-19-de
 clang_packages=(clang-14 libclang-rt-14-dev llvm-14)
 full_packages=("${install_packages[@]}" "${packaging_packages[@]}" default-jdk-headless maven iproute2 uidmap
   skopeo umoci python3-bson)
+# Ubuntu has Chromium only as a snap, which needs a service.
+if grep -qsx ID=debian /etc/os-release; then full_packages+=(chromium chromium-driver python3-selenium); fi
 
 # Servers, which are only unpacked under build/, because Debian would start them at every boot.
 test_servers=(etcd-server)

@@ -67,6 +67,7 @@ class Node:
         self.first_write, self.cache = None, {}
         self.failpoints = {}  # the hits of those that are enabled
         self.is_dying = False
+        self.started = time.monotonic()
         self.has_restarted = os.path.exists("started")
         os.makedirs("started", exist_ok=True)
         sync(".")
@@ -158,6 +159,13 @@ class Node:
     def status(self, slot):
         index = 1 if "lags-in-group" in TRAITS and (self.name, slot) == ("n3", 1) else 9
         role = "leader" if self.name == "n1" else "follower"
+        if "minimal-status" in TRAITS:
+            return f'{{"role":"{role}","term":1}}'
+        if TRAITS & {"advances", "n3-lags"}:
+            index = int(10 * (time.monotonic() - self.started))
+        if "n3-lags" in TRAITS and self.name == "n3" and index > 5:
+            os.write(2, f"rejected <entry> {index}\n".encode())
+            index = 5
         return (f'{{"name":"g{slot}","members":["n1","n2","n3"],"leader":"n1","slot":{slot},"slots":2,'
                 f'"role":"{role}","term":1,"commit_index":{index}}}')
 

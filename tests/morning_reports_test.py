@@ -1,0 +1,77 @@
+#!/usr/bin/env python3
+"""Tests that reports say plainly what happened, and lead somewhere: morning_reports_test.py ORDEAL"""
+import json
+import shutil
+
+from verdict_laws_test import READ, Project, main, write
+
+CATCH_UP = {"await": {"caught-up": ["n3"], "with": "n1", "within": "1s"}}
+LAG = r"n3 never caught up: it stayed at index 5 for [\d.]+ s, while its leader n1 reached \d+"
+
+
+class Reports(Project):
+    def lagging_scenario(self, *steps):
+        return self.scenario(write(1), {"sleep": "2s"}, *steps, nodes=3)
+
+    def results(self):
+        return json.loads((self.root / "store/latest/results.json").read_text())
+
+    def test_a_follower_that_stays_behind_is_named_with_its_index_and_its_log_line(self):
+        self.target(status="/status")
+        for steps, fingerprint in ([], "convergence/no-fault"), ([CATCH_UP], "steps/"):
+            self.build("advances")
+            self.simulate(0, self.lagging_scenario(*steps))
+            self.assertEqual((self.results()["title"], self.results()["outage"]), ("", None))
+            self.build("n3-lags")
+            self.simulate(1, self.lagging_scenario(*steps), says=LAG)
+            self.expect(1, "report", "store/latest", says=LAG + r" Kept logging n3, [\d,]+ times: rejected <entry>")
+            self.assertTrue(self.results()["fingerprint"].startswith(fingerprint), self.results()["fingerprint"])
+            self.expect(0, "report", "store/latest", "--bundle", says="# target: " + LAG)
+
+    def test_a_status_with_only_the_required_fields_passes_the_check_of_the_target(self):
+        self.build("minimal-status")
+        self.target(status="/status")
+        self.expect(0, "targets", "check", "./target.yaml", "--without-faults",
+                    says="does not report commit_index.* `status: {path: /status, role: role, term: term}`")
+        self.target(status={"path": "/status", "role": "role", "term": "term"})
+        self.simulate(0, self.lagging_scenario())
+        self.target(status={"path": "/status", "term": "term", "commit_index": "commit_index"})
+        self.expect(255, "targets", "check", "./target.yaml", "--without-faults", says="FAIL status")
+
+    def test_after_a_fix_the_search_uses_the_own_target_file_while_it_exists(self):
+        self.build("stale")
+        test = self.scenario(write(1), write(2), READ)
+        self.expect(1, "scenario", test, "--deterministic", "--run-dir=failed")
+        self.build()
+        again = "scenario", test, "--target=failed/target.yaml", "--deterministic"
+        for command in again, ("replay", "failed", "--real-time", "--times=1"):
+            self.expect(0, *command, says="next .* campaign general --target target.yaml")
+        (self.root / "target.yaml").unlink()
+        self.expect(0, *again, says="next .* campaign general --target failed/target.yaml")
+
+    def test_a_failure_that_does_not_recur_is_counted_and_not_sent_back_to_shrink(self):
+        self.build("stale")
+        self.expect(1, "scenario", self.scenario(write(1), write(2), READ), "--run-dir=failed")
+        self.build()
+        self.expect(2, "shrink", "failed", "--regression", says="recurred in 0 of 12 runs.* next .* --bundle$")
+        self.expect(1, "report", "failed", says="next .* --bundle$")
+        self.assertNotIn("ordeal shrink", self.expect(0, "report", "failed", "--bundle"))
+
+    def test_a_bundle_without_its_binary_names_the_flag_that_helps(self):
+        shell = shutil.copy(shutil.which("dash") or shutil.which("sh"), self.root / "kvd")
+        self.target(binary="${here}/kvd",
+                    command=["${binary}", "${here}/launch", "${node}", "${ip}", "${first.ip}", "${data}"])
+        self.build("stale")
+        self.expect(1, "scenario", self.scenario(write(1), write(2), READ))
+        self.expect(0, "report", "store/latest", "--bundle", "--to=bug.tar.gz")
+        shell.unlink()
+        self.expect(254, "replay", "bug.tar.gz", says="pass its path with --binary$")
+
+    def test_replays_that_cannot_start_lead_to_the_check_of_the_target(self):
+        self.simulate(0, self.scenario(write(1)))
+        (self.root / "traits.txt").unlink()
+        self.expect(255, "replay", "store/latest", "--real-time", "--times=1", says="next .* targets check target.yaml")
+
+
+if __name__ == "__main__":
+    main()
