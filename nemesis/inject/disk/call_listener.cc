@@ -19,6 +19,15 @@
 #include "nemesis/inject/disk/watched_calls.h"
 
 namespace ordeal::nemesis {
+namespace {
+
+// It neither creates nor truncates, so the disk has no rule for it, and would take it for a 32-bit call.
+bool is_plain_open(const seccomp_data& call) {
+  const auto opens = [&](const WatchedCall& rule) { return rule.number == call.nr && rule.kind == CallKind::open; };
+  return call.arch == native && rule_of(call) == nullptr && std::ranges::any_of(watched_calls, opens);
+}
+
+}  // namespace
 
 CallListener::CallListener(Handlers handlers) : handlers_(std::move(handlers)) {
   std::array<int, 2> ends{};
@@ -85,7 +94,7 @@ void CallListener::handle(const seccomp_notif& call) const {
   if (opened && handlers_.before_open) handlers_.before_open(*opened);
   if (call.data.arch == native && std::ranges::count(exec_calls, call.data.nr) > 0) {
     if (handlers_.before_exec) handlers_.before_exec(thread);
-  } else if (!opened || (handlers_.disk_call ? rule_of(call.data) != nullptr : opened->writes)) {
+  } else if (handlers_.disk_call ? !is_plain_open(call.data) : !opened || opened->writes) {
     if (handlers_.observe) handlers_.observe(thread, call.data);
     if (handlers_.disk_call) return handlers_.disk_call(call);
   }
