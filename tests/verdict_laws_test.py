@@ -322,6 +322,19 @@ class Campaigns(Project):
 
 
 class Runs(Project):
+    def test_opening_an_existing_file_for_writing_does_not_disable_a_power_failure(self):
+        for trait, code in (None, 0), ("forgets", 1):
+            self.build(trait, "reopens")
+            self.expect(code, "scenario", self.scenario(write(1), POWER_FAILURE, {"sleep": "1s"}, READ))
+
+    def test_a_paused_load_does_not_hide_a_slow_election(self):
+        steps = [write(1), {"sleep": "1s"}, {"load": "pause"}, {"kill": "n1"}, {"start": "n1"},
+                 {"await": {"leader": "L", "within": "10s"}}, write(2), {"load": "resume"}, {"sleep": "1s"}]
+        for trait, code in (None, 0), ("elects-slowly", 1):
+            self.build(trait)
+            self.simulate(code, self.scenario(*steps, exploratory=True, load={**LOAD, **BOUNDS}),
+                          says="no write succeeded" * code)
+
     def test_roles_do_not_change_what_availability_demands(self):
         broken_undo = {"drain": {"do": [{"http": URL + "id"}], "undo": [{"http": URL + "missing"}]}}
         pauses = [fault("pause", ["n2"], second) for second in range(1, 10)]

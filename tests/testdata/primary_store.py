@@ -67,12 +67,16 @@ class Node:
         self.first_write, self.cache = None, {}
         self.failpoints = {}  # the hits of those that are enabled
         self.is_dying = False
-        self.started = time.monotonic()
+        self.started = self.leads_from = time.monotonic()
         self.has_restarted = os.path.exists("started")
         os.makedirs("started", exist_ok=True)
         sync(".")
 
     def report(self):
+        if "reopens" in TRAITS:
+            os.close(os.open(os.devnull, os.O_WRONLY))
+        if "elects-slowly" in TRAITS and self.has_restarted:
+            self.leads_from = time.monotonic() + 4
         if "aborts" in TRAITS and self.has_restarted:
             os.abort()
         if "crashes-once" in TRAITS and not self.has_restarted and self.name == "n1":
@@ -130,7 +134,7 @@ class Node:
         if "hangs" in TRAITS and 1 < age < 15 or "deadlocks" in TRAITS and age > 1:
             time.sleep(60)
             return 503, "-"
-        if "integer-keys" in TRAITS and not key.isdigit():
+        if "integer-keys" in TRAITS and not key.isdigit() or time.monotonic() < self.leads_from:
             return 503, "-"
         rejects = "read-only" in TRAITS or "read-only-group" in TRAITS and zlib.crc32(key.encode()) % 2
         if rejects and self.has_restarted or "pauses-writes" in TRAITS and 1 < age < 15:
@@ -158,7 +162,7 @@ class Node:
 
     def status(self, slot):
         index = 1 if "lags-in-group" in TRAITS and (self.name, slot) == ("n3", 1) else 9
-        role = "leader" if self.name == "n1" else "follower"
+        role = "leader" if self.name == "n1" and time.monotonic() >= self.leads_from else "follower"
         if "minimal-status" in TRAITS:
             return f'{{"role":"{role}","term":1}}'
         if TRAITS & {"advances", "n3-lags"}:

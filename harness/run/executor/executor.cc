@@ -168,9 +168,15 @@ StepOutcome Executor::execute(const script::Await& await) {
   if (fault != nullptr && await.may_not_happen && script_.exploratory && named_faults_.contains(fault->name)) {
     background_faults_.erase(named_faults_.at(fault->name));
   }
-  Observation observed =
-      poll(within, [&] { return std::visit([this](const auto& what) { return observe(what); }, await.what); });
   const auto* leader = std::get_if<script::Leader>(&await.what);
+  // Only clients can show that an election exceeds the declared bound. They join late, since they would spoil a race.
+  const bool needs_clients = leader != nullptr && !await.may_not_happen && script_.is_search() && load_is_paused_;
+  const Time began = now();
+  Observation observed = poll(within, [&] {
+    if (needs_clients && load_is_paused_ && now() - began > service_bound_ / 3) execute(script::SwitchLoad{true});
+    return std::visit([this](const auto& what) { return observe(what); }, await.what);
+  });
+  if (needs_clients && !load_is_paused_) execute(script::SwitchLoad{false});
   if (leader != nullptr && observed.holds == false) {
     if (await.may_not_happen || leader->newly_elected) {
       bind_any(*leader);

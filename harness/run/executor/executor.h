@@ -171,6 +171,7 @@ class Executor {
   std::optional<SavedState> saved_;
   std::optional<std::string> unhealed_;  // what finish() could not undo
   bool on_course_ = true;                // every step so far has reached its state
+  bool load_is_paused_ = false;
   std::map<std::string, FaultId> named_faults_;
   std::map<FaultId, const script::Step*> background_faults_;            // those that begin or end in the background
   std::map<std::string, std::shared_future<checker::Event>> requests_;  // sent and not yet received

@@ -110,6 +110,7 @@ StepOutcome Executor::execute(script::Bulk bulk) {
 }
 
 StepOutcome Executor::execute(const script::SwitchLoad& load) {
+  load_is_paused_ = !load.on;
   poll(Duration::max(), [&] { return Observation{.holds = clients_.switch_load(load.on)}; });  // operations time out
   return passed("");
 }
