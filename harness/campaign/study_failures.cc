@@ -104,8 +104,12 @@ std::vector<RunRow> runs_to_explain(const CampaignSummary& night) {
 void explain_campaign_run(const Campaign& campaign, RunRow run, const RunDirectory& folder, Clock::duration budget,
                           CampaignIndex& index) {
   const auto say = [&](const std::string& line) { os::log_info("explaining run {}: {}", run.number, line); };
-  const Experiments experiments = explain_run(
-      folder, {.batch = {.jobs = campaign.jobs}, .directory = scratch_beside(folder), .budget = budget, .report = say});
+  BatchOptions batch{.jobs = campaign.jobs};
+  // A simulated run is first replayed, for which explain_run() has no limit.
+  if (is_simulated(folder)) batch = batch.within(budget);
+  say("repeating it for about " + duration_text(std::chrono::ceil<std::chrono::seconds>(budget)));
+  const Experiments experiments =
+      explain_run(folder, {.batch = batch, .directory = scratch_beside(folder), .budget = budget, .report = say});
   if (interrupted()) return;  // so that --resume starts again
   run.cause = {.was_tested = true, .needs = needs_text(experiments), .needed_faults = experiments.needed_fault_kinds()};
   if (experiments.needs_no_fault()) run.cause.needed_faults = {no_fault_needed};

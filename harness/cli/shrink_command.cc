@@ -68,6 +68,9 @@ int shrink(const ShrinkFlags& flags) {
   const RunDirectory folder(flags.run);
   RecordedRun run =
       !flags.real_time && can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
+  // Only an exact replay needs the steps after the failure.
+  if (flags.regression && run.test.clock.is_simulated && !run.test.policy.is_schedule)
+    run.test = with_script(run.test, read_recorded_run(folder).test.script);
   if (!flags.binary.empty()) run.test.build = fs::absolute(flags.binary);
   const fs::path file = flags.to.empty() || flags.regression ? folder.shrunk_plan() : fs::path(flags.to);
   remember_interruptions();
