@@ -13,16 +13,17 @@
 namespace ordeal::harness {
 namespace {
 
+constexpr std::uint64_t min_runs = 20;
+
 const CampaignCoveragePoint* find_point(const CampaignSummary& night, std::string_view name) {
   const auto found = std::ranges::find(night.situations, name, &CampaignCoveragePoint::name);
   return found == night.situations.end() ? nullptr : &*found;
 }
 
-// Of the build that has the fewest. The runs of a sweep are left out, because they repeat one scenario.
-std::uint64_t conclusive_search_runs(const CampaignSummary& night) {
+// Of the build that has the fewest.
+std::uint64_t count_runs(const CampaignSummary& night, std::uint64_t (*counts)(const PlanTally&)) {
   std::map<std::string, std::uint64_t> by_build;
-  for (const PlanTally& row : night.plans)
-    by_build[row.build] += row.plan == sweep_scenario ? 0 : row.passed + row.failed;
+  for (const PlanTally& row : night.plans) by_build[row.build] += counts(row);
   const auto fewest = std::ranges::min_element(by_build, {}, [](const auto& entry) { return entry.second; });
   return fewest == by_build.end() ? 0 : fewest->second;
 }
@@ -43,8 +44,8 @@ std::vector<RaftActivity> raft_activities(const CampaignSummary& night) {
   return {{"elections", hits(checker::election_under_load), "while clients were writing"},
           {"crashes", effective({"kill", "power-failure", "crash-loop"}), "kills and power failures"},
           {"partitions", effective({"partition"}), "that dropped packets"},
-          {"snapshots", hits("caught-up-by-snapshot"), "installed by a follower"},
-          {"log truncations", hits("entries-truncated"), "seen in a node's status"},
+          {"snapshots", hits("caught-up-by-snapshot"), "that a lagging node installed"},
+          {"log truncations", hits("entries-truncated"), "that a status showed"},
           {"membership changes", effective({"membership"}), "that took effect"}};
 }
 
@@ -66,20 +67,22 @@ std::vector<std::string> unreached_points(const CampaignSummary& night) {
 }
 
 bool is_too_short(const CampaignSummary& night) {
-  constexpr std::uint64_t min_runs = 20;
-  return defines_search(night.campaign.definition) && conclusive_search_runs(night) < min_runs;
+  const auto conclusive = [](const PlanTally& row) { return row.plan == sweep_scenario ? 0 : row.passed + row.failed; };
+  return defines_search(night.campaign.definition) && count_runs(night, conclusive) < min_runs;
 }
 
 // A failure that occurs in 1 of n runs stays hidden for 3n runs with a probability of 5%.
 std::string search_length_advice(const CampaignSummary& night) {
   constexpr std::uint64_t rare = 1000, needed = 3 * rare;  // see the rates in docs/results/bugs-found.md
-  const std::uint64_t runs = conclusive_search_runs(night);
+  // Only these are independent samples. A known failure may have ended its run before another could show.
+  const std::uint64_t runs = count_runs(night, [](const PlanTally& row) {
+    return row.plan == random_scenario || row.plan == theme_scenario || row.plan == storm_scenario ? row.passed : 0;
+  });
   if (!defines_search(night.campaign.definition) || night.new_failures() > 0 || runs == 0) return "";
   std::string text =
-      is_too_short(night)
-          ? "This search is too short to rule out even a frequent failure."
-          : fmt::format("These {} would have found, with 95% confidence, a failure that occurs in 1 of {}.",
-                        counted(runs, "run"), counted(runs / 3, "run"));
+      runs < min_runs ? "This search is too short to rule out even a frequent failure."
+                      : fmt::format("These {} would have found, with 95% confidence, a failure that occurs in 1 of {}.",
+                                    counted(runs, "generated run"), counted(runs / 3, "run"));
   if (runs >= needed) return text;
   const double minutes = night.campaign.spent_s / 60 * needed / static_cast<double>(runs);
   const std::string budget = minutes > 120 ? fmt::format("{}h", std::ceil(minutes / 60))

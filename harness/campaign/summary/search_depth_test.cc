@@ -11,6 +11,8 @@ CampaignSummary ten_minute_search(std::uint64_t storms) {
   return {.campaign = {.spent_s = 600, .definition = "; seeds []; storm "},
           .plans = {{.plan = "storm", .build = "a", .passed = storms},
                     {.plan = "storm", .build = "b", .passed = 2 * storms},
+                    {.plan = "theme", .build = "a", .failed = 70},
+                    {.plan = "split-brain", .build = "a", .passed = 9},
                     {.plan = "sweep", .build = "a", .passed = 5000}}};
 }
 
@@ -20,7 +22,7 @@ TEST(SearchDepth, DerivesTheBudgetFromTheBuildWithTheFewestGeneratedRuns) {
     const char *says, *ends_with;
   } table[] = {{10, "too short", "--budget 50h."},
                {300, "1 of 100 runs", "--budget 100m."},
-               {6000, "6,000 runs", "1 of 2,000 runs."}};
+               {6000, "6,000 generated runs", "1 of 2,000 runs."}};
   for (const auto& [storms, says, ends_with] : table) {
     EXPECT_THAT(search_length_advice(ten_minute_search(storms)),
                 testing::AllOf(HasSubstr(says), testing::EndsWith(ends_with)));

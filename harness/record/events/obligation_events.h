@@ -58,7 +58,8 @@ struct MemberProgress {
   };
   std::string node{};
   State state = State::unobservable;
-  std::string detail{};  // what was compared, or the reason for another state
+  std::string detail{};          // what was compared, or the reason for another state
+  bool has_other_value = false;  // it is behind by a local read, whatever its index
 };
 
 // f "final-write": whether each group accepted a write after its members were compared.

@@ -191,8 +191,9 @@ Event to_event(const ReadBack& reads) {
 
 Event to_event(const MemberProgress& member) {
   const std::string state(member_states.at(static_cast<std::size_t>(member.state)));
-  return harness_event("convergence", {{"node", member.node}, {"state", state}, {"detail", member.detail}},
-                       member.node);
+  Map fields{{"node", member.node}, {"state", state}, {"detail", member.detail}};
+  if (member.has_other_value) fields.emplace_back("has_other_value", true);
+  return harness_event("convergence", std::move(fields), member.node);
 }
 
 Event to_event(const FinalWrites& writes) {
@@ -213,8 +214,8 @@ std::optional<ReadBack> read_back_of(const Event& event) {
 
 std::optional<MemberProgress> member_progress_of(const Event& event) {
   if (!is(event, "convergence")) return std::nullopt;
-  MemberProgress member{event.value.text_at("node"), MemberProgress::State::unresponsive,
-                        event.value.text_at("detail")};
+  MemberProgress member{event.value.text_at("node"), MemberProgress::State::unresponsive, event.value.text_at("detail"),
+                        event.value.field_or("has_other_value", false)};
   for (std::size_t i = 0; i < member_states.size(); ++i) {
     if (event.value.text_at("state") == member_states[i]) member.state = static_cast<MemberProgress::State>(i);
   }

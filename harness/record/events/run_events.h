@@ -71,7 +71,7 @@ struct ExecutedStep {
   std::string detail;                                  // what was seen
   std::string expected{};                              // of a failed step: "n2 to catch up with n1"; may be empty
   // What the cluster failed to provide after the step had timed out. At most one of these is set.
-  std::string outage{};   // "no write succeeded for 15 s, although n1, n3 were running and connected"
+  std::string outage{};   // "no probe write succeeded for 15 s, although n1, n3 were running and connected"
   std::string lagging{};  // a voter that did not catch up
   bool operator==(const ExecutedStep&) const = default;
 };

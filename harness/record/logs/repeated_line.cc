@@ -20,7 +20,7 @@ std::vector<RepeatedLogLine> repeated_log_lines(const std::filesystem::path& run
     std::map<std::string, RepeatedLogLine> by_template;
     for (const char* file : {standard_error, standard_output}) {
       read_timed_log(node.path() / file, timing, [&](LogLine& line) {
-        if (line.earliest < outage.from || line.earliest > outage.to) return;
+        if (line.earliest < outage.from || line.time > outage.to) return;
         if (line.topic == LogLine::Topic::harness || is_raft_event(line.text)) return;
         const std::string key = log_template(line.text);
         if (key.empty() || (by_template.size() == max_templates && !by_template.contains(key))) return;

@@ -66,7 +66,8 @@ MemberProgress compare_values(const nemesis::Node& node, const nemesis::Node& re
       continue;
     return {node, MemberState::behind,
             fmt::format("its local read of key {} returns {:.100}, but that of {} returns {:.100}", reads.keys[i],
-                        to_string(own[i].value), reference, to_string(expected[i].value))};
+                        to_string(own[i].value), reference, to_string(expected[i].value)),
+            /*has_other_value=*/true};
   }
   return {node, MemberState::converged,
           fmt::format("local reads of {}{}", reads.is_sample ? "a sample of " : "", counted(own.size(), "key"))};

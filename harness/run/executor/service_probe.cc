@@ -81,10 +81,11 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
     if (!write.lacking.empty()) return outcome(StepEnd::missed, write.lacking);
     const nemesis::Nodes still = majority();  // a node may have crashed meanwhile
     if (still.empty()) return outcome(StepEnd::missed, no_majority);
-    const std::string although = fmt::format("although {} were running and connected", fmt::join(still, ", "));
+    const std::string although =
+        fmt::format("although {} {} running and connected", fmt::join(still, ", "), still.size() == 1 ? "was" : "were");
     StepOutcome stalled = outcome(StepEnd::unavailable, fmt::format("no write succeeded within another {}, {} ({})",
                                                                     bound, although, write.seen));
-    stalled.outage = fmt::format("no write succeeded for {}, {}", bound, although);
+    stalled.outage = fmt::format("no probe write succeeded for {}, {}", bound, although);
     return stalled;
   }
 

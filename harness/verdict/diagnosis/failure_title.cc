@@ -73,7 +73,8 @@ void describe_outage(const checker::Finding& decisive, const HistoryDigest& hist
       kind == CheckKind::convergence ||
       (kind == CheckKind::liveness && has_failed(CheckKind::convergence) && !has_failed(CheckKind::final_write));
   const auto behind = std::ranges::find(stages.members, MemberProgress::State::behind, &MemberProgress::state);
-  if (is_lag && behind != stages.members.end() && describe_lag(behind->node, CheckKind::convergence, history, results))
+  if (is_lag && behind != stages.members.end() && !behind->has_other_value &&
+      describe_lag(behind->node, CheckKind::convergence, history, results))
     return;
   Results only_decisive;
   only_decisive.verdict = results.verdict;

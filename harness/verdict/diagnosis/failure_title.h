@@ -2,7 +2,7 @@
 // and never affects the verdict or the fingerprint. Pure; any thread.
 //
 //   n2 never caught up: it stayed at index 143 for 52 s, while its leader n1 reached 382
-//   no write succeeded for 15 s, although n1, n3 were running and connected
+//   no probe write succeeded for 15 s, although n1, n3 were running and connected
 //   stale read: n2 returned 1 for key x, after n1 had acknowledged the write of 2
 
 #pragma once

@@ -65,6 +65,23 @@ TEST(FailureTitle, SaysOnlyWhatTheStepAndTheStatusShow) {
   }
 }
 
+TEST(FailureTitle, DoesNotCallAWrongValueALag) {
+  for (const bool has_other_value : {false, true}) {
+    const checker::Event behind =
+        checker::at(9, to_event(MemberProgress{"n2", MemberProgress::State::behind, "", has_other_value}));
+    Results results;
+    results.verdict = Verdict::unavailable;
+    results.findings = {sample_finding("convergence", Verdict::unavailable, "n2 did not converge")};
+    results.fingerprint = "convergence/no-fault";
+    RunStages stages;
+    stages.observe(behind);
+    add_failure_title(results,
+                      digest_of({reports_index(1, "n1", "leader", 5), reports_index(1, "n2", "follower", 4), behind}),
+                      stages);
+    EXPECT_EQ(results.title.empty(), has_other_value);
+  }
+}
+
 TEST(FailureTitle, NamesTheNodesOfAStaleReadIfTheHistoryHasThem) {
   for (const std::string writer : {"n1", ""}) {
     using enum checker::EventType;
