@@ -206,7 +206,7 @@ TEST_F(ScenarioCommand, AfterAnUnexpectedResponseTheStepsGoOnAndTheDeclaredModel
   const EndedProgram strict = ordeal({"scenario", name, "--steps", "--target", folder_.write("apart.yaml", target)});
   EXPECT_EQ(strict.exit_code, 1) << strict.output;
   EXPECT_THAT(strict.output, AllOf(HasSubstr("MISSED: it returned nil"), HasSubstr("-> ok, 1"),
-                                   HasSubstr("stale read, not linearizable")));
+                                   HasSubstr("stale read: n2 returned nil")));
   const std::string weak = folder_.write("apart.yaml", target + "consistency: linearizable-writes\n");
   const EndedProgram allowed = ordeal({"scenario", name, "--target", weak});
   // The model allows the stale read, but not that the members stay apart.
@@ -221,16 +221,18 @@ TEST_F(ScenarioCommand, AWaitThatTimesOutIsUnavailableOnlyIfAConnectedMajorityGi
   } cases[] = {
       {"true", "invoke: {at: n1, write: 1}", "the cluster still accepts writes", 2},
       {"true", "kill: [n2, n3]", "not required to serve", 2},
-      {R"(set -- "$@" --cluster-name=c$$)", "note: {began: now}", "no write succeeded within another 10", 1},
+      {R"(set -- "$@" --cluster-name=c$$)", "note: {began: now}", "no probe write succeeded for 10", 1},
       {R"(case "$*" in *--id=3*) set -- "$@" --cluster-name=other;; esac)", "invoke: {at: n1, write: 1}",
-       "n3, a running and connected voter, did not catch up", 1},
+       "n3 never caught up: it stayed at index 0", 1},
   };
   for (const auto& [script, before, said, exit_code] : cases) {
     const std::string steps =
         std::string("  - ") + before + "\n  - await: {that: now < 0, within: 1ms}\nexploratory: true\n";
     const EndedProgram ended = ordeal({"scenario", scenario("waits", steps), "--target", raftd_behind(script)});
     EXPECT_EQ(ended.exit_code, exit_code) << ended.output;
-    EXPECT_THAT(ended.output, AllOf(HasSubstr("expected now to be less than 0, but after 1 ms"), HasSubstr(said)));
+    EXPECT_THAT(ended.output, HasSubstr(said));
+    EXPECT_THAT(text_of(folder_.path() / "store/latest/results.json"),
+                HasSubstr("expected now to be less than 0, but after 1 ms"));
   }
 }
 

@@ -1,6 +1,7 @@
 #include "harness/record/results/progress_history.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "checker/status/status_check.h"
 
@@ -19,9 +20,10 @@ void ProgressHistory::observe(const checker::Event& event) {
   }
   spans.push_back({.index = *index, .first = event.time, .last = event.time});
   if (spans.size() <= max_spans) return;
-  // Thinning by time keeps the older part evenly covered, however often it is repeated.
+  // The step is a power of two, so its intervals nest, and repeated thinning keeps the older part evenly covered.
   const auto middle = spans.begin() + max_spans / 2;
-  const std::chrono::nanoseconds step = middle->first / std::int64_t{max_spans / 4} + std::chrono::nanoseconds(1);
+  const std::chrono::nanoseconds step(
+      std::bit_ceil(static_cast<std::uint64_t>(middle->first.count()) / (max_spans / 4) + 1));
   const auto share_a_step = [&](const IndexSpan& a, const IndexSpan& b) { return a.first / step == b.first / step; };
   spans.erase(std::unique(spans.begin(), middle, share_a_step), middle);
 }
