@@ -57,6 +57,16 @@ class Reports(Project):
         self.expect(1, "report", "failed", says="next .* --bundle$")
         self.assertNotIn("ordeal shrink", self.expect(0, "report", "failed", "--bundle"))
 
+    def test_a_regression_test_starts_without_the_steps_that_never_ran(self):
+        self.build("n3-lags")
+        self.target(status="/status")
+        steps = [write(1), {"sleep": "2s"}, CATCH_UP, *map(write, range(2, 12))]
+        test = self.root / "long.yaml"  # a step is identified by its line
+        test.write_text("name: long\ndescription: long\nnodes: 3\nexploratory: true\nsteps:\n" +
+                        "".join(f"- {json.dumps(step)}\n" for step in steps))
+        self.simulate(1, "./long.yaml")
+        self.expect(0, "shrink", "store/latest", "--regression", "--budget=1ms", says="scenario of 3 steps")
+
     def test_a_bundle_without_its_binary_names_the_flag_that_helps(self):
         shell = shutil.copy(shutil.which("dash") or shutil.which("sh"), self.root / "kvd")
         self.target(binary="${here}/kvd",
