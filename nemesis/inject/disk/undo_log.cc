@@ -207,6 +207,7 @@ void UndoLog::before_remove(const fs::path& path) {
   struct stat status{};
   if (lstat(path.c_str(), &status) != 0) return;  // the call will fail
   const bool folder = S_ISDIR(status.st_mode);
+  if (std::error_code ignored; folder && !fs::is_empty(path, ignored)) return;  // likewise
   names_.push_back({.reported = next_++,
                     .change = folder ? Change::remove_folder : Change::remove,
                     .path = path,
@@ -220,7 +221,8 @@ void UndoLog::before_rename(const fs::path& from, const fs::path& to, bool excha
                     .path = to,
                     .from = from,
                     .kept = exchange ? fs::path() : keep(to),
-                    .folder = parent_inode_of(to)});
+                    .folder = parent_inode_of(to),
+                    .former_folder = parent_inode_of(from)});
 }
 
 // Must be called before `synced` is stored in the file. A write through a mapping may have allocated blocks unseen.
@@ -243,10 +245,32 @@ void UndoLog::synced(const Inode& inode, Mark mark, Sync sync) {
   if (file.descriptor.size() >= file.grows_to) file.grows_to = 0;
 }
 
+// Changes are undone by path. Once a folder is durably removed, moved or replaced, its path no longer leads to it, so
+// the earlier changes within it must stay as well. Otherwise, undoing the first of these would overwrite the new file:
+//
+//   unlink cur/f, rmdir cur, rename new to cur, sync the parent
 void UndoLog::names_synced(const Inode& folder, Mark mark) {
   if (journaled_) all_names_synced(mark);
+  // A rename is atomic, so undoing it after a sync of its former folder would bring back a durably removed name.
+  const auto is_synced = [&](const Name& name) {
+    return name.reported < mark && (name.folder == folder || name.former_folder == folder);
+  };
+  std::map<std::string, Mark, std::less<>> last_change;  // by path
+  for (const Name& name : names_) {
+    if (!is_synced(name)) continue;
+    last_change[name.path.native()] = name.reported;
+    if (!name.from.empty()) last_change[name.from.native()] = name.reported;
+  }
+  const auto has_lost_its_path = [&](const Name& name) {
+    for (std::string_view path = name.path.native(); path.find('/') != std::string_view::npos;) {
+      path = path.substr(0, path.rfind('/'));
+      if (const auto found = last_change.find(path); found != last_change.end() && found->second > name.reported)
+        return true;
+    }
+    return false;
+  };
   std::erase_if(names_, [&](const Name& name) {
-    if (name.reported >= mark || name.folder != folder) return false;
+    if (!is_synced(name) && !has_lost_its_path(name)) return false;
     release(name);
     return true;
   });

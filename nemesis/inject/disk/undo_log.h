@@ -6,7 +6,8 @@
 // changed or removed is safe once its *folder* was synced; syncing the file itself is not enough. With `journaled`,
 // syncing any file makes all names safe that were changed before, as on ext4 and XFS, which keep the changes of all
 // files in one journal. That holds only for a sync that needs the journal: fdatasync after overwriting bytes in place
-// writes only these bytes.
+// writes only these bytes. In both modes, a folder whose move or removal is safe keeps the earlier changes of its
+// names.
 //
 // It must be told of each write before the system call is executed, and of each sync afterwards.
 //
@@ -53,6 +54,7 @@ class UndoLog {
     std::vector<Loss> what{};                    // each file and name, without the node
     std::vector<std::string> never_rewritten{};  // the files that lost pages because of drop_pages()
     std::vector<std::string> not_compared{};     // mapped files beyond the limits, whose mapped writes have survived
+    bool is_untracked = false;                   // the log has missed changes, so nothing was undone
     bool operator==(const Losses&) const = default;
   };
 
@@ -121,6 +123,7 @@ class UndoLog {
     std::filesystem::path path{}, from{};  // `from` is used only for a rename
     std::filesystem::path kept{};          // what was removed or replaced, in the stash; empty: nothing
     Inode folder{};                        // of `path`, even if the folder was renamed since
+    Inode former_folder{};                 // of `from`
     Clock::time_point time = Clock::now();
   };
 

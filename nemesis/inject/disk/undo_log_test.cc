@@ -234,6 +234,51 @@ TEST_F(UndoLogTest, ANameStaysOnceItsFolderWasSyncedWhateverThatIsCalledByThen) 
   EXPECT_TRUE(fs::exists(path("final") / "a"));
 }
 
+TEST_F(UndoLogTest, ChangesInAFolderThatWasDurablyReplacedDoNotHarmItsSuccessor) {
+  const auto make_folder = [&](const std::string& name) {
+    log_->before_create(path(name));
+    fs::create_directory(path(name));
+    create_durably(name + "/file", name);
+    log_->names_synced(inode_of(path(name)), log_->mark());
+  };
+  const std::map<std::string, std::function<void()>> ways_to_make_room{
+      {"removal", [&] { remove("current/file"), remove("current"); }},
+      {"rename over it", [&] { remove("current/file"); }},
+      {"move", [&] { remove("current/file"), create("current/file"), rename("current", "previous"); }}};
+  for (const auto& [way, make_room] : ways_to_make_room) {
+    make_folder("current");
+    make_folder("next");
+    make_room();
+    rename("next", "current");
+    sync_names();
+    EXPECT_EQ(log_->lose(false, 0).names, 0) << way;
+    EXPECT_EQ(content_of(path("current/file")), "next") << way;
+    fs::remove_all(path("current"));
+  }
+}
+
+TEST_F(UndoLogTest, AMoveBetweenFoldersStaysOnceEitherWasSynced) {
+  for (const char* folder : {"from", "to", "other"}) fs::create_directory(path(folder));
+  for (const std::string synced : {"from", "to", "other"}) {
+    std::ofstream(path("from/" + synced)) << "";
+    rename("from/" + synced, "to/" + synced);
+    log_->names_synced(inode_of(path(synced)), log_->mark());
+    log_->lose(false, 0);
+    EXPECT_EQ(fs::exists(path("from/" + synced)), synced == "other") << synced;
+    EXPECT_EQ(fs::exists(path("to/" + synced)), synced != "other") << synced;
+  }
+}
+
+TEST_F(UndoLogTest, OnlyALaterChangeOfAFolderProtectsTheNamesWithinIt) {
+  log_->before_create(path("folder"));
+  fs::create_directory(path("folder"));
+  create("folder/file");
+  log_->before_remove(path("folder"));  // fails, since it is not empty
+  sync_names();
+  EXPECT_EQ(log_->lose(false, 0).names, 1);
+  EXPECT_TRUE(fs::is_empty(path("folder")));
+}
+
 // Nested folders, none of which is ever synced. The journal holds the changes of all files together, and a sync that
 // needs nothing from the journal does not write it.
 TEST(JournaledNames, AreSafeAsSoonAsASyncNeededTheJournalAfterThem) {
