@@ -327,6 +327,18 @@ class Runs(Project):
             self.build(trait, "reopens")
             self.expect(code, "scenario", self.scenario(write(1), POWER_FAILURE, {"sleep": "1s"}, READ))
 
+    def test_a_power_failure_that_can_discard_nothing_gives_no_pass(self):
+        self.build("forgets", "calls-32-bit")
+        if subprocess.run([self.root / "launch", "32-bit"]).returncode != 0:
+            self.skipTest("this machine runs no 32-bit x86 code")
+        self.expect(2, "scenario", self.scenario(write(1), POWER_FAILURE, {"sleep": "1s"}, READ),
+                    says="could not discard all unsynced writes .*32-bit")
+
+    def test_a_pass_names_the_mapped_file_that_a_power_failure_missed(self):
+        self.build("maps-a-large-file")
+        self.expect(0, "scenario", self.scenario(write(1), POWER_FAILURE, {"sleep": "1s"}, READ),
+                    says="could not discard all unsynced writes .*writes to large")
+
     def test_a_paused_load_does_not_hide_a_slow_election(self):
         steps = [write(1), {"sleep": "1s"}, {"load": "pause"}, {"kill": "n1"}, {"start": "n1"},
                  {"await": {"leader": "L", "within": "10s"}}, write(2), {"load": "resume"}, {"sleep": "1s"}]

@@ -85,6 +85,13 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
   std::vector<Shortfall> missing;
   if (effective == 0 && (!intent.fault_kinds.empty() || !plan_.nemesis.faults.empty()))
     missing.push_back({"no fault took effect: let the run or its faults last longer, or run `ordeal doctor`"});
+  // Its kill has an effect in any case, but does not test durability.
+  auto weakened = std::ranges::find(faults, true, &FaultSpan::missed_nodes);
+  if (weakened == faults.end()) weakened = std::ranges::find(faults, true, &FaultSpan::missed_files);
+  if (weakened != faults.end()) {
+    missing.push_back({fmt::format("a power failure could not discard all unsynced writes ({:.400})", weakened->note),
+                       weakened->missed_nodes});
+  }
   if (!stages_.intent) return missing;
   for (const auto& [kind, attempts] : kinds) {
     if (attempts.worked > 0) continue;

@@ -3,6 +3,7 @@
     primary_store.py NODE ADDRESS PRIMARY DATA    runs a node
     primary_store.py                              runs an adapter
     primary_store.py drive|verify                 runs a test command
+    primary_store.py 32-bit                       fails if the machine cannot run 32-bit x86 code
 
 It is linearizable and durable, except for what the file traits.txt beside it lists. No target file names that file.
 """
@@ -56,6 +57,14 @@ def sync(path):
     os.close(descriptor)
 
 
+def call_getpid_as_32_bit_program():
+    import ctypes
+    import mmap
+    code = mmap.mmap(-1, 4096, flags=mmap.MAP_PRIVATE, prot=mmap.PROT_READ | mmap.PROT_WRITE | mmap.PROT_EXEC)
+    code.write(bytes.fromhex("b814000000 cd80 c3"))  # mov eax, 20; int 0x80; ret
+    ctypes.CFUNCTYPE(ctypes.c_int)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()
+
+
 def after(seconds, action, *arguments):
     _thread.start_new_thread(lambda: time.sleep(seconds) or action(*arguments), ())
 
@@ -75,6 +84,13 @@ class Node:
     def report(self):
         if "reopens" in TRAITS:
             os.close(os.open(os.devnull, os.O_WRONLY))
+        if "calls-32-bit" in TRAITS:
+            call_getpid_as_32_bit_program()
+        if "maps-a-large-file" in TRAITS:
+            with open("large", "w+b", buffering=0) as file:
+                file.write(b"x" * (65 << 20))
+                os.fsync(file.fileno())
+                self.mapping = __import__("mmap").mmap(file.fileno(), 0)
         if "elects-slowly" in TRAITS and self.has_restarted:
             self.leads_from = time.monotonic() + 4
         if "aborts" in TRAITS and self.has_restarted:
@@ -264,4 +280,5 @@ def verify():
 if len(sys.argv) > 2:
     run_node(*sys.argv[1:])
 else:
-    {"": run_adapter, "drive": drive, "verify": verify}["".join(sys.argv[1:])]()
+    commands = {"": run_adapter, "drive": drive, "verify": verify, "32-bit": call_getpid_as_32_bit_program}
+    commands["".join(sys.argv[1:])]()

@@ -127,6 +127,10 @@ void learn(FaultSpan& span, const Value& value) {
   } else if (span.kind == "power-failure") {
     span.losses = losses_in_note(span.note);
   }
+  if (const Value* counts = value.find("evidence")) {
+    span.missed_nodes |= counts->find("nodes_untracked") != nullptr;
+    span.missed_files |= counts->find("files_untracked") != nullptr;
+  }
   span.effect = value.field_or("effect", span.effect);
 }
 

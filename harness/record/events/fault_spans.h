@@ -33,6 +33,8 @@ struct FaultSpan {
   std::string evidence;                            // "dropped packets: 112"
   std::string note;
   std::vector<nemesis::Loss> losses{};  // what a power failure took
+  bool missed_nodes = false;            // a power failure could discard nothing on some node
+  bool missed_files = false;            // or nothing in some file
   std::string during{};                 // the activity that it interrupted; empty: unspecified
   std::string event{};                  // the last event of its trigger: "fsync"; empty: none
   std::int64_t event_count = 0;         // 3: the third such event

@@ -217,6 +217,8 @@ void DiskInjector::lose(const Node& node, bool torn, std::uint64_t draw, Finding
   findings.count("writes_dropped", losses.writes);
   findings.count("writes_torn", losses.torn);
   findings.count("names_dropped", losses.names);
+  if (losses.is_untracked) findings.count("nodes_untracked", 1);
+  if (!losses.not_compared.empty()) findings.count("files_untracked", std::ssize(losses.not_compared));
   if (losses.files > 0 || losses.names > 0) {
     findings.saw_effect();
     std::vector<Loss> lost = without_scratch_files(losses.what);
@@ -254,7 +256,8 @@ Evidence DiskInjector::heal(std::uint64_t id) {
   Findings findings(processes_.heal(id));
   if (!active.lost.empty()) findings.note(active.lost);
   for (const auto& [name, value] : active.evidence.counts)
-    if (name.ends_with("_dropped") || name == "writes_torn") findings.count(name, value);
+    if (name.ends_with("_dropped") || name.ends_with("_untracked") || name == "writes_torn")
+      findings.count(name, value);
   findings.lost(active.evidence.losses);
   if (active.evidence.effect) findings.saw_effect();
   return findings.evidence();

@@ -158,7 +158,7 @@ UndoLog::Losses NodeDisk::lose(bool torn, std::uint64_t draw) {
   const std::lock_guard lock(state_->mutex);
   if (!state_->blind) return state_->log.lose(torn, draw, state_->power_failed);
   state_->log.forget();
-  return {};
+  return {.is_untracked = true};
 }
 
 void NodeDisk::damage() {
