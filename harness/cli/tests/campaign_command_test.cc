@@ -149,6 +149,22 @@ TEST_F(OrdealRunsOnClusters, FindByExperimentWhichFaultANewFailureNeeds) {
   EXPECT_TRUE(contains(ordeal({"check", run}).out, "Runs also failed without: a follower paused"));
 }
 
+// The failure comes after a minute, so only the end of the experiments can stop a replay in real time before it fails.
+TEST_F(OrdealRunsSimulated, EndTheReplaysOfASimulatedFailureWithTheTimeForExperiments) {
+  write_all(folder_ / "touchy.yaml", "extends: raftd\nname: touchy\nlog-alarms: [handing the leadership over]\n");
+  write_all(folder_ / "late.yaml",
+            "{name: late, description: A late fault, steps: [{sleep: 1m}, {await: {leader: L, followers: [F, G]}}, "
+            "{transfer: {from: L, to: F}}]}");
+  write_all(folder_ / "night.yaml", "{name: night, seeds: [1], explain: 2s, plans: [{scenario: ./late.yaml}]}");
+  Ordeal campaign(folder_, simulated({"campaign", "night.yaml", "--target", "./touchy.yaml"}));
+  campaign.await_text("replaying it exactly and in real time");  // follows experiments that completed no replay
+  if (campaign.running()) ::kill(campaign.pid(), SIGTERM);
+  const Finished night = campaign.wait();
+  EXPECT_TRUE(contains(night.err, "explaining run 1: repeating it for about 2s")) << night.err;
+  const std::string causality = read_all(only_folder_in(folder_ / "store/campaigns/night") / "00001/causality.json");
+  EXPECT_TRUE(contains(causality, R"("real_time":{"failed":0,"runs":0})")) << causality;
+}
+
 // Local reads are stale only at followers, as long as the leader stays.
 TEST_F(OrdealRunsSimulated, SendRequestsOnlyToTheLeaderIfPinnedToIt) {
   const Finished run = ordeal({"run", "./short.yaml", "--run-dir", "run", "--set", "pin=leader", "workload.read=local",
