@@ -185,6 +185,10 @@ TEST(SweepJournals, ResumeAllShardsAndSurviveATornLine) {
   EXPECT_THROW(open_journal(own, /*resumes=*/true), std::runtime_error);
 }
 
+TEST(SweepReport, SaysIfNothingWasListed) {
+  EXPECT_EQ(SweepReport().headline(), "No disturbance was listed, so none was tried.");
+}
+
 TEST(SweepReport, SaysIfAScenarioFailedWithoutADisturbance) {
   SweepReport report;
   report.failures["linearizable/stale/links"] = {};  // known only from the journal of an earlier sweep
