@@ -327,10 +327,9 @@ class Runs(Project):
             self.build(trait, "reopens")
             self.expect(code, "scenario", self.scenario(write(1), POWER_FAILURE, {"sleep": "1s"}, READ))
 
+    @unittest.skipUnless(os.uname().machine == "x86_64", "needs the x32 system calls")
     def test_a_power_failure_that_can_discard_nothing_gives_no_pass(self):
         self.build("forgets", "calls-32-bit")
-        if subprocess.run([self.root / "launch", "32-bit"]).returncode != 0:
-            self.skipTest("this machine runs no 32-bit x86 code")
         self.expect(2, "scenario", self.scenario(write(1), POWER_FAILURE, {"sleep": "1s"}, READ),
                     says="could not discard all unsynced writes .*32-bit")
 

@@ -3,7 +3,6 @@
     primary_store.py NODE ADDRESS PRIMARY DATA    runs a node
     primary_store.py                              runs an adapter
     primary_store.py drive|verify                 runs a test command
-    primary_store.py 32-bit                       fails if the machine cannot run 32-bit x86 code
 
 It is linearizable and durable, except for what the file traits.txt beside it lists. No target file names that file.
 """
@@ -17,6 +16,7 @@ import zlib
 HERE = os.path.dirname(__file__)
 TRAITS = set(open(HERE + "/traits.txt").read().split())
 PORT = 8100
+X32_GETPID = 0x40000000 + 39
 RACE = """WARNING: DATA RACE
 Write at 0x00c0000a by goroutine 7:
   main.%s()
@@ -57,14 +57,6 @@ def sync(path):
     os.close(descriptor)
 
 
-def call_getpid_as_32_bit_program():
-    import ctypes
-    import mmap
-    code = mmap.mmap(-1, 4096, flags=mmap.MAP_PRIVATE, prot=mmap.PROT_READ | mmap.PROT_WRITE | mmap.PROT_EXEC)
-    code.write(bytes.fromhex("b814000000 cd80 c3"))  # mov eax, 20; int 0x80; ret
-    ctypes.CFUNCTYPE(ctypes.c_int)(ctypes.addressof(ctypes.c_char.from_buffer(code)))()
-
-
 def after(seconds, action, *arguments):
     _thread.start_new_thread(lambda: time.sleep(seconds) or action(*arguments), ())
 
@@ -85,7 +77,7 @@ class Node:
         if "reopens" in TRAITS:
             os.close(os.open(os.devnull, os.O_WRONLY))
         if "calls-32-bit" in TRAITS:
-            call_getpid_as_32_bit_program()
+            __import__("ctypes").CDLL(None).syscall(X32_GETPID)
         if "maps-a-large-file" in TRAITS:
             with open("large", "w+b", buffering=0) as file:
                 file.write(b"x" * (65 << 20))
@@ -280,5 +272,4 @@ def verify():
 if len(sys.argv) > 2:
     run_node(*sys.argv[1:])
 else:
-    commands = {"": run_adapter, "drive": drive, "verify": verify, "32-bit": call_getpid_as_32_bit_program}
-    commands["".join(sys.argv[1:])]()
+    {"": run_adapter, "drive": drive, "verify": verify}["".join(sys.argv[1:])]()

@@ -160,7 +160,7 @@ TEST_F(OrdealRunsSimulated, EndTheReplaysOfASimulatedFailureWithTheTimeForExperi
   campaign.await_text("replaying it exactly and in real time");  // follows experiments that completed no replay
   if (campaign.running()) ::kill(campaign.pid(), SIGTERM);
   const Finished night = campaign.wait();
-  EXPECT_TRUE(contains(night.err, "explaining run 1: repeating it for about 2s")) << night.err;
+  EXPECT_TRUE(contains(night.err, "explaining run 1: repeating it for about 2 s")) << night.err;
   const std::string causality = read_all(only_folder_in(folder_ / "store/campaigns/night") / "00001/causality.json");
   EXPECT_TRUE(contains(causality, R"("real_time":{"failed":0,"runs":0})")) << causality;
 }

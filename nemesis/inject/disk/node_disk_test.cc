@@ -138,7 +138,7 @@ TEST_F(NodeDiskTest, ANodeThatRunsA32BitProgramLosesNothingAndTheUserIsToldWhy) 
     put(make("a"), "never synced");
     syscall(__X32_SYSCALL_BIT + __NR_getppid);
   });
-  EXPECT_EQ(power_failure(), UndoLog::Losses{});
+  EXPECT_EQ(power_failure(), UndoLog::Losses{.is_untracked = true});
   EXPECT_EQ(text("a"), "never synced");
   EXPECT_THAT(disk_->trouble(), ::testing::HasSubstr("32-bit"));
 }
