@@ -245,8 +245,8 @@ void UndoLog::synced(const Inode& inode, Mark mark, Sync sync) {
   if (file.descriptor.size() >= file.grows_to) file.grows_to = 0;
 }
 
-// Changes are undone by path. Once a folder is durably removed, moved or replaced, its path no longer leads to it, so
-// the earlier changes within it must stay as well. Otherwise, undoing the first of these would overwrite the new file:
+// Changes are undone by path. Once something is durably removed, moved or replaced, its path no longer leads to it, so
+// the earlier changes at or below that path stay too. Otherwise, undoing the first of these overwrites the new file:
 //
 //   unlink cur/f, rmdir cur, rename new to cur, sync the parent
 void UndoLog::names_synced(const Inode& folder, Mark mark) {
@@ -263,9 +263,9 @@ void UndoLog::names_synced(const Inode& folder, Mark mark) {
   }
   const auto has_lost_its_path = [&](const Name& name) {
     for (std::string_view path = name.path.native(); path.find('/') != std::string_view::npos;) {
-      path = path.substr(0, path.rfind('/'));
       if (const auto found = last_change.find(path); found != last_change.end() && found->second > name.reported)
         return true;
+      path = path.substr(0, path.rfind('/'));
     }
     return false;
   };

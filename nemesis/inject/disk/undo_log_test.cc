@@ -261,6 +261,7 @@ TEST_F(UndoLogTest, AMoveBetweenFoldersStaysOnceEitherWasSynced) {
   for (const char* folder : {"from", "to", "other"}) fs::create_directory(path(folder));
   for (const std::string synced : {"from", "to", "other"}) {
     std::ofstream(path("from/" + synced)) << "";
+    create("to/" + synced);  // the move replaces it, so undoing this must not remove the moved file
     rename("from/" + synced, "to/" + synced);
     log_->names_synced(inode_of(path(synced)), log_->mark());
     log_->lose(false, 0);
