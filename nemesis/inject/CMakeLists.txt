@@ -6,7 +6,7 @@ ordeal_library(nemesis_inject
           membership/action_injector.cc membership/leadership_transfer.cc membership/reconfiguration.cc membership/transfer_injector.cc disk/corrupt_files.cc disk/disk_filter.cc disk/disk_injector.cc disk/call_memory.cc disk/call_paths.cc disk/mapped_parts.cc disk/node_call.cc disk/node_disk.cc
           disk/disk_decisions.cc disk/disk_syncs.cc network/dns_injector.cc disk/undo_log.cc disk/unsynced_writes.cc clock/vdso.cc
           clock/deadlines.cc clock/exec_tracer.cc clock/node_clock.cc disk/call_listener.cc disk/mapped_copy.cc disk/outside_watch.cc network/packet_tap.cc network/simulated_network.cc
-          disk/disk_points.cc process/thread_points.cc network/node_sockets.cc network/relay.cc network/relay_stages.cc
+          disk/disk_points.cc process/thread_points.cc network/node_sockets.cc network/relay.cc network/relay_stages.cc disk/unsynced_names.cc
   LINK nemesis_plan os)
 target_compile_options(nemesis_inject PRIVATE ${quick_to_compile})  # its time goes to system calls
 # Its machine code is copied into other processes, where nothing is that it could call, and no vector register is free.

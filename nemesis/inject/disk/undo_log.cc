@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <cassert>
 #include <cerrno>
-#include <cstdio>
 #include <cstring>
 #include <iterator>
 #include <limits>
@@ -26,15 +25,8 @@ constexpr std::size_t max_copied_files = 128;
 constexpr std::uint64_t max_copied_bytes = 4 * MappedCopy::max_bytes;
 
 [[noreturn]] void fail(std::string_view what, const fs::path& path) {
-  throw std::runtime_error(fmt::format(
-      "power failure: cannot {} {}: {}; the run directory needs free space and a file system that supports hard links",
-      what, path.native(), std::strerror(errno)));
-}
-
-UndoLog::Inode parent_inode_of(const std::string& path) {
-  const std::string parent = path.substr(0, path.rfind('/') + 1);
-  struct stat status{};
-  return stat(parent.c_str(), &status) == 0 ? UndoLog::Inode{status.st_dev, status.st_ino} : UndoLog::Inode{};
+  throw std::runtime_error(fmt::format("power failure: cannot {} {}: {}; the run directory needs free space", what,
+                                       path.native(), std::strerror(errno)));
 }
 
 bool write_zeros(const os::Descriptor& file, std::uint64_t from, std::uint64_t to) {
@@ -47,15 +39,7 @@ bool write_zeros(const os::Descriptor& file, std::uint64_t from, std::uint64_t t
 }  // namespace
 
 UndoLog::UndoLog(fs::path folder, fs::path stash, bool journaled)
-    : folder_(std::move(folder)), stash_(std::move(stash)), journaled_(journaled) {
-  assert(fs::absolute(folder_).lexically_relative(fs::absolute(stash_)).string().starts_with(".."));
-}
-
-UndoLog::~UndoLog() {
-  forget();
-  std::error_code ignored;
-  fs::remove_all(stash_, ignored);
-}
+    : folder_(std::move(folder)), journaled_(journaled), names_(folder_, std::move(stash)) {}
 
 void UndoLog::track(const Inode& inode, int descriptor) {
   assert(!tracks(inode));
@@ -184,50 +168,9 @@ void UndoLog::add_durable(File& file, std::uint64_t offset, std::uint64_t length
   file.in_place += range;
 }
 
-fs::path UndoLog::keep(const fs::path& path) {
-  struct stat status{};
-  if (lstat(path.c_str(), &status) != 0 || S_ISDIR(status.st_mode)) return {};
-  fs::path kept = stash_ / std::to_string(++stashed_);
-  if (link(path.c_str(), kept.c_str()) == 0) return kept;
-  fs::create_directories(stash_);
-  if (link(path.c_str(), kept.c_str()) == 0) return kept;
-  if (errno != ENOENT) fail("create a hard link to", path);
-  return {};  // another thread of the node has just removed it
-}
-
-void UndoLog::release(const Name& name) {
-  if (!name.kept.empty()) unlink(name.kept.c_str());
-}
-
-void UndoLog::before_create(const fs::path& path) {
-  names_.push_back({.reported = next_++, .change = Change::create, .path = path, .folder = parent_inode_of(path)});
-}
-
-void UndoLog::before_remove(const fs::path& path) {
-  struct stat status{};
-  if (lstat(path.c_str(), &status) != 0) return;  // the call will fail
-  const bool folder = S_ISDIR(status.st_mode);
-  if (std::error_code ignored; folder && !fs::is_empty(path, ignored)) return;  // likewise
-  names_.push_back({.reported = next_++,
-                    .change = folder ? Change::remove_folder : Change::remove,
-                    .path = path,
-                    .kept = folder ? fs::path() : keep(path),
-                    .folder = parent_inode_of(path)});
-}
-
-void UndoLog::before_rename(const fs::path& from, const fs::path& to, bool exchange) {
-  names_.push_back({.reported = next_++,
-                    .change = exchange ? Change::exchange : Change::rename,
-                    .path = to,
-                    .from = from,
-                    .kept = exchange ? fs::path() : keep(to),
-                    .folder = parent_inode_of(to),
-                    .former_folder = parent_inode_of(from)});
-}
-
 // Must be called before `synced` is stored in the file. A write through a mapping may have allocated blocks unseen.
 void UndoLog::journal_synced(File& file, Mark mark, Sync sync) {
-  if (journaled_ && (sync == Sync::all || file.moved > 0 || file.is_mapped)) all_names_synced(mark);
+  if (journaled_ && (sync == Sync::all || file.moved > 0 || file.is_mapped)) names_.all_synced(mark);
   if (file.moved <= mark) file.moved = 0;
 }
 
@@ -235,7 +178,7 @@ void UndoLog::synced(const Inode& inode, Mark mark, Sync sync) {
   const auto found = files_.find(inode);
   if (found == files_.end()) {
     // The sync may write the journal, since it is unknown what the kernel still has to write of this file.
-    if (journaled_) all_names_synced(mark);
+    if (journaled_) names_.all_synced(mark);
     return;
   }
   File& file = found->second;
@@ -245,35 +188,9 @@ void UndoLog::synced(const Inode& inode, Mark mark, Sync sync) {
   if (file.descriptor.size() >= file.grows_to) file.grows_to = 0;
 }
 
-// Changes are undone by path. Once something is durably removed, moved or replaced, its path no longer leads to it, so
-// the earlier changes at or below that path stay too. Otherwise, undoing the first of these overwrites the new file:
-//
-//   unlink cur/f, rmdir cur, rename new to cur, sync the parent
 void UndoLog::names_synced(const Inode& folder, Mark mark) {
-  if (journaled_) all_names_synced(mark);
-  // A rename is atomic, so undoing it after a sync of its former folder would bring back a durably removed name.
-  const auto is_synced = [&](const Name& name) {
-    return name.reported < mark && (name.folder == folder || name.former_folder == folder);
-  };
-  std::map<std::string, Mark, std::less<>> last_change;  // by path
-  for (const Name& name : names_) {
-    if (!is_synced(name)) continue;
-    last_change[name.path.native()] = name.reported;
-    if (!name.from.empty()) last_change[name.from.native()] = name.reported;
-  }
-  const auto has_lost_its_path = [&](const Name& name) {
-    for (std::string_view path = name.path.native(); path.find('/') != std::string_view::npos;) {
-      if (const auto found = last_change.find(path); found != last_change.end() && found->second > name.reported)
-        return true;
-      path = path.substr(0, path.rfind('/'));
-    }
-    return false;
-  };
-  std::erase_if(names_, [&](const Name& name) {
-    if (!is_synced(name) && !has_lost_its_path(name)) return false;
-    release(name);
-    return true;
-  });
+  if (journaled_) names_.all_synced(mark);
+  names_.synced(folder, mark);
 }
 
 void UndoLog::all_synced(Mark mark) {
@@ -282,21 +199,12 @@ void UndoLog::all_synced(Mark mark) {
     file.writes.synced(mark, file.in_place);
     if (file.moved <= mark) file.moved = 0;
   }
-  all_names_synced(mark);
-}
-
-void UndoLog::all_names_synced(Mark mark) {
-  std::erase_if(names_, [&](const Name& name) {
-    if (name.reported >= mark) return false;
-    release(name);
-    return true;
-  });
+  names_.all_synced(mark);
 }
 
 void UndoLog::forget() {
   files_.clear();
-  for (const Name& name : names_) release(name);
-  names_.clear();
+  names_.forget();
 }
 
 UndoLog::Losses UndoLog::lose(bool torn, std::uint64_t draw, Clock::time_point failed) {
@@ -304,13 +212,7 @@ UndoLog::Losses UndoLog::lose(bool torn, std::uint64_t draw, Clock::time_point f
   Losses losses;
   for (const auto& [inode, file] : files_) take_back(file, torn ? &dice : nullptr, failed, losses);
   const std::size_t kept_names = torn ? dice.below(names_.size() + 1) : 0;
-  while (names_.size() > kept_names) {
-    losses.what.push_back(loss_of(names_.back(), failed));
-    take_back(names_.back());
-    release(names_.back());
-    names_.pop_back();
-    ++losses.names;
-  }
+  for (; names_.size() > kept_names; ++losses.names) losses.what.push_back(names_.undo_last(failed));
   forget();
   return losses;
 }
@@ -372,51 +274,6 @@ std::string UndoLog::name_of(const File& file) const {
   const fs::path path = fs::read_symlink(fmt::format("/proc/self/fd/{}", file.descriptor.get()), error);
   const fs::path folder = error ? folder_ : fs::canonical(folder_, error);  // as the kernel spells it
   return error ? "a file" : name_below(folder.native(), path.native());
-}
-
-Loss UndoLog::loss_of(const Name& name, Clock::time_point failed) const {
-  Loss loss{.file = name.path.lexically_relative(folder_).native(),
-            .age = std::max(failed - name.time, Clock::duration(0))};
-  switch (name.change) {
-    case Change::create:
-      loss.what = Loss::What::created;
-      break;
-    case Change::remove:
-    case Change::remove_folder:
-      loss.what = Loss::What::removed;
-      break;
-    case Change::rename:
-    case Change::exchange:
-      loss.what = Loss::What::renamed;
-      loss.former = name.from.lexically_relative(folder_).native();
-      break;
-  }
-  return loss;
-}
-
-// A change that did not happen (the call failed, or the node died before) need not be undone, so errors of that kind
-// are expected here.
-void UndoLog::take_back(const Name& name) {
-  std::error_code ignored;
-  switch (name.change) {
-    case Change::create:
-      fs::remove_all(name.path, ignored);
-      break;
-    case Change::remove:
-      if (!name.kept.empty()) rename(name.kept.c_str(), name.path.c_str());
-      break;
-    case Change::remove_folder:
-      fs::create_directory(name.path, ignored);
-      break;
-    case Change::exchange:
-      renameat2(AT_FDCWD, name.path.c_str(), AT_FDCWD, name.from.c_str(), RENAME_EXCHANGE);
-      break;
-    case Change::rename:
-      // If the rename did not happen, `from` is still there.
-      if (!fs::exists(fs::symlink_status(name.from, ignored))) rename(name.path.c_str(), name.from.c_str());
-      if (!name.kept.empty()) rename(name.kept.c_str(), name.path.c_str());
-      break;
-  }
 }
 
 }  // namespace ordeal::nemesis

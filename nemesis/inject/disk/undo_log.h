@@ -6,18 +6,13 @@
 // changed or removed is safe once its *folder* was synced; syncing the file itself is not enough. With `journaled`,
 // syncing any file makes all names safe that were changed before, as on ext4 and XFS, which keep the changes of all
 // files in one journal. That holds only for a sync that needs the journal: fdatasync after overwriting bytes in place
-// writes only these bytes. In both modes, a folder whose move or removal is safe keeps the earlier changes of its
-// names.
+// writes only these bytes. See unsynced_names.h for the changes that become safe together.
 //
 // It must be told of each write before the system call is executed, and of each sync afterwards.
-//
-//   what was removed or replaced stays as a hard link in the folder `stash` until its folder was synced
 //
 // Writes through a shared mapping are found by comparison (mapped_copy.h).
 
 #pragma once
-
-#include <sys/types.h>
 
 #include <chrono>
 #include <cstdint>
@@ -29,6 +24,7 @@
 #include <vector>
 
 #include "nemesis/inject/disk/mapped_copy.h"
+#include "nemesis/inject/disk/unsynced_names.h"
 #include "nemesis/inject/disk/unsynced_writes.h"
 #include "nemesis/plan/draw.h"
 #include "nemesis/plan/loss.h"
@@ -38,7 +34,7 @@ namespace ordeal::nemesis {
 
 class UndoLog {
  public:
-  using Inode = std::pair<dev_t, ino_t>;
+  using Inode = UnsyncedNames::Inode;
   using Mark = UnsyncedWrites::Mark;  // stands for everything that was reported so far
   using Clock = std::chrono::steady_clock;
   // What is synced besides a file's bytes: only its length and where they lie (fdatasync, O_DSYNC), or all metadata.
@@ -61,9 +57,6 @@ class UndoLog {
   // The folders need not exist yet, but must be on the same file system. `stash` belongs to this object alone, which
   // removes it with all that it holds. So it must not contain `folder`.
   UndoLog(std::filesystem::path folder, std::filesystem::path stash, bool journaled = false);
-  ~UndoLog();  // leaves the node's files as they are
-  UndoLog(const UndoLog&) = delete;
-  UndoLog& operator=(const UndoLog&) = delete;
 
   const std::filesystem::path& folder() const { return folder_; }
 
@@ -82,9 +75,11 @@ class UndoLog {
   // For a write that is on the disk when its call returns. It counts as durable from now on, as the return is unseen.
   void before_durable_write(const Inode& inode, std::uint64_t offset, std::uint64_t length, Sync sync);
   // To be called before a change of a name within the folder. Paths must be absolute and without links.
-  void before_create(const std::filesystem::path& path);  // for a file, folder or link
-  void before_remove(const std::filesystem::path& path);  // for a file or an empty folder
-  void before_rename(const std::filesystem::path& from, const std::filesystem::path& to, bool exchange);
+  void before_create(const std::filesystem::path& path) { names_.before_create(next_++, path); }
+  void before_remove(const std::filesystem::path& path) { names_.before_remove(next_++, path); }
+  void before_rename(const std::filesystem::path& from, const std::filesystem::path& to, bool exchange) {
+    names_.before_rename(next_++, from, to, exchange);
+  }
 
   Mark mark() const { return next_; }
   void synced(const Inode& inode, Mark mark, Sync sync);  // the file was synced, including everything before the mark
@@ -116,37 +111,21 @@ class UndoLog {
     void before_change(std::uint64_t from, std::uint64_t to, bool is_durable);
     void update_copy(std::uint64_t from, std::uint64_t to);
   };
-  enum class Change : std::uint8_t { create, remove, remove_folder, rename, exchange };
-  struct Name {
-    Mark reported = 0;
-    Change change = Change::create;
-    std::filesystem::path path{}, from{};  // `from` is used only for a rename
-    std::filesystem::path kept{};          // what was removed or replaced, in the stash; empty: nothing
-    Inode folder{};                        // of `path`, even if the folder was renamed since
-    Inode former_folder{};                 // of `from`
-    Clock::time_point time = Clock::now();
-  };
 
   void add(File& file, std::uint64_t offset, std::uint64_t length, bool punches);
   void add_durable(File& file, std::uint64_t offset, std::uint64_t length, Sync sync);
   void journal_synced(File& file, Mark mark, Sync sync);
-  void all_names_synced(Mark mark);
   void make_room();
-  Loss loss_of(const Name& name, Clock::time_point failed) const;
-  std::filesystem::path keep(const std::filesystem::path& path);
-  void release(const Name& name);
-  void take_back(const Name& name);
   void take_back(const File& file, Draw* tear, Clock::time_point failed, Losses& losses) const;
   void restore(const File& file, const UnsyncedWrites::Undone& undone) const;
   std::int64_t restore(const File& file, const Pages& pages) const;
   std::string name_of(const File& file) const;
 
-  const std::filesystem::path folder_, stash_;
+  const std::filesystem::path folder_;
   const bool journaled_;
   std::map<Inode, File> files_;
-  std::vector<Name> names_;
+  UnsyncedNames names_;
   Mark next_ = 1;
-  std::uint64_t stashed_ = 0;  // counts all files ever put there, to number them
 };
 
 }  // namespace ordeal::nemesis

@@ -1,0 +1,69 @@
+// The creations, removals and renames below one directory that are not durable yet, and how to undo them. One thread at
+// a time.
+//
+// A change is durable once its directory is synced; for a move, either directory suffices. The durable move or removal
+// of a directory includes the earlier changes within it.
+
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <utility>
+#include <vector>
+
+#include "nemesis/inject/disk/unsynced_writes.h"
+#include "nemesis/plan/loss.h"
+
+namespace ordeal::nemesis {
+
+class UnsyncedNames {
+ public:
+  using Inode = std::pair<dev_t, ino_t>;
+  using Mark = UnsyncedWrites::Mark;
+  using Clock = std::chrono::steady_clock;
+
+  // A removed or replaced file stays as a hard link in `stash` until that change is durable.
+  UnsyncedNames(std::filesystem::path root, std::filesystem::path stash);
+  ~UnsyncedNames();  // removes the stash, and undoes nothing
+  UnsyncedNames(const UnsyncedNames&) = delete;
+  UnsyncedNames& operator=(const UnsyncedNames&) = delete;
+
+  // Call these before the system call, with increasing marks. Paths must be absolute and without symbolic links.
+  void before_create(Mark reported, const std::filesystem::path& path);  // of a file, directory or link
+  void before_remove(Mark reported, const std::filesystem::path& path);
+  void before_rename(Mark reported, const std::filesystem::path& from, const std::filesystem::path& to, bool exchange);
+
+  // A sync covers the changes that were reported before the mark.
+  void synced(const Inode& directory, Mark mark);
+  void all_synced(Mark mark);
+  void forget();
+
+  std::size_t size() const { return names_.size(); }
+  Loss undo_last(Clock::time_point failed);  // the age of the loss is counted up to `failed`
+
+ private:
+  enum class Change : std::uint8_t { create, remove, remove_directory, rename, exchange };
+  struct Name {
+    Mark reported = 0;
+    Change change = Change::create;
+    std::filesystem::path path{}, from{};  // `from` is used only for a rename
+    std::filesystem::path kept{};          // what was removed or replaced, in the stash; empty: nothing
+    Inode directory{};                     // of `path`, even if the directory was renamed since
+    Inode former_directory{};              // of `from`
+    Clock::time_point time = Clock::now();
+  };
+
+  Loss loss_of(const Name& name, Clock::time_point failed) const;
+  std::filesystem::path keep(const std::filesystem::path& path);
+  void release(const Name& name);
+  void undo(const Name& name);
+
+  const std::filesystem::path root_, stash_;
+  std::vector<Name> names_;
+  std::uint64_t stashed_ = 0;  // counts all files ever put there, to number them
+};
+
+}  // namespace ordeal::nemesis
