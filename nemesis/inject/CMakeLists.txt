@@ -32,7 +32,7 @@ if(ORDEAL_TESTS)
   endif()
 endif()
 ordeal_test(nemesis_inject_test SOURCES clock/clock_patch_test.cc clock/node_clock_test.cc process/crash_loop_injector_test.cc network/impairment_test.cc network/ipv4_packet_test.cc membership/membership_injector_test.cc process/process_injector_test.cc process/starvation_test.cc process/program_seen_test.cc process/upgrade_injector_test.cc network/iptables_rules_test.cc network/relay_test.cc
-  disk/corrupt_files_test.cc disk/held_syncs_test.cc disk/node_disk_test.cc disk/outside_watch_test.cc disk/page_cache_test.cc disk/undo_log_test.cc disk/unsynced_writes_test.cc disk/watched_calls_test.cc LINK nemesis_inject
+  disk/corrupt_files_test.cc disk/held_syncs_test.cc disk/node_disk_test.cc disk/outside_watch_test.cc disk/page_cache_test.cc disk/undo_log_test.cc disk/unsynced_writes_test.cc disk/watched_calls_test.cc disk/unsynced_names_test.cc LINK nemesis_inject
   DEFINE CLOCK_TELLER="$<TARGET_FILE:clock_teller>"
     CLOCK_TELLER_STATIC="$<TARGET_FILE:clock_teller_static>"
     CLOCK_TELLER_GO="${PROJECT_BINARY_DIR}/bin/clock_teller_go"

@@ -10,8 +10,10 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
-#include <map>
+#include <set>
 #include <stdexcept>
+
+#include "nemesis/inject/disk/call_paths.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -23,6 +25,37 @@ UnsyncedNames::Inode parent_inode_of(const std::string& path) {
   struct stat status{};
   return stat(parent.c_str(), &status) == 0 ? UnsyncedNames::Inode{status.st_dev, status.st_ino}
                                             : UnsyncedNames::Inode{};
+}
+
+// The result of a call is not seen, so it is predicted from the rules of rename(2).
+bool rename_has_effect(const fs::path& from, const fs::path& to, bool exchange) {
+  struct stat source{}, destination{};
+  if (lstat(from.c_str(), &source) != 0 || is_within(from, to) || is_within(to, from)) return false;
+  if (parent_inode_of(from).first != parent_inode_of(to).first) return false;  // no parent, or another file system
+  if (lstat(to.c_str(), &destination) != 0) return !exchange;
+  if (source.st_dev == destination.st_dev && source.st_ino == destination.st_ino) return false;
+  if (exchange) return true;
+  std::error_code ignored;
+  return S_ISDIR(destination.st_mode) ? S_ISDIR(source.st_mode) && fs::is_empty(to, ignored) : !S_ISDIR(source.st_mode);
+}
+
+using PathSet = std::set<std::string, std::less<>>;
+
+bool is_within_any(std::string_view path, const PathSet& paths) {
+  for (; path.find('/') != std::string_view::npos; path = path.substr(0, path.rfind('/'))) {
+    if (paths.contains(path)) return true;
+  }
+  return false;
+}
+
+// Removes the paths below `directory`, and returns them with `replacement` in its place.
+PathSet extract_below(PathSet& paths, const fs::path& directory, const fs::path& replacement = {}) {
+  const std::string prefix = directory.native() + '/';
+  PathSet extracted;
+  for (auto path = paths.lower_bound(prefix); path != paths.end() && path->starts_with(prefix);
+       path = paths.erase(path))
+    extracted.insert(replacement / path->substr(prefix.size()));
+  return extracted;
 }
 
 }  // namespace
@@ -57,7 +90,9 @@ void UnsyncedNames::release(const Name& name) {
 }
 
 void UnsyncedNames::before_create(Mark reported, const fs::path& path) {
-  names_.push_back({.reported = reported, .change = Change::create, .path = path, .directory = parent_inode_of(path)});
+  const Inode directory = parent_inode_of(path);
+  if (directory == Inode{}) return;  // the call will fail
+  names_.push_back({.reported = reported, .change = Change::create, .path = path, .directory = directory});
 }
 
 void UnsyncedNames::before_remove(Mark reported, const fs::path& path) {
@@ -73,8 +108,11 @@ void UnsyncedNames::before_remove(Mark reported, const fs::path& path) {
 }
 
 void UnsyncedNames::before_rename(Mark reported, const fs::path& from, const fs::path& to, bool exchange) {
+  if (!rename_has_effect(from, to, exchange)) return;
+  std::error_code ignored;
+  const Change change = fs::is_directory(fs::symlink_status(to, ignored)) ? Change::replace_directory : Change::rename;
   names_.push_back({.reported = reported,
-                    .change = exchange ? Change::exchange : Change::rename,
+                    .change = exchange ? Change::exchange : change,
                     .path = to,
                     .from = from,
                     .kept = exchange ? fs::path() : keep(to),
@@ -82,34 +120,34 @@ void UnsyncedNames::before_rename(Mark reported, const fs::path& from, const fs:
                     .former_directory = parent_inode_of(from)});
 }
 
-// Changes are undone by path. Once something is durably removed, moved or replaced, its path no longer leads to it, so
-// the earlier changes at or below that path stay too. Otherwise, undoing the first of these overwrites the new file:
+// A durable change makes the earlier changes at or below its paths durable, and these do the same in turn. Otherwise,
+// undoing the first of these calls would overwrite the new file:
 //
 //   unlink cur/f, rmdir cur, rename new to cur, sync the parent
+//
+// One pass from the newest change to the oldest collects those paths, as they were spelled at the time of each change.
 void UnsyncedNames::synced(const Inode& directory, Mark mark) {
-  // A rename is atomic, so undoing it after a sync of its former directory would bring back a durably removed name.
-  const auto is_synced = [&](const Name& name) {
-    return name.reported < mark && (name.directory == directory || name.former_directory == directory);
-  };
-  std::map<std::string, Mark, std::less<>> last_change;  // by path
-  for (const Name& name : names_) {
-    if (!is_synced(name)) continue;
-    last_change[name.path.native()] = name.reported;
-    if (!name.from.empty()) last_change[name.from.native()] = name.reported;
-  }
-  const auto has_lost_its_path = [&](const Name& name) {
-    for (std::string_view path = name.path.native(); path.find('/') != std::string_view::npos;) {
-      if (const auto found = last_change.find(path); found != last_change.end() && found->second > name.reported)
-        return true;
-      path = path.substr(0, path.rfind('/'));
+  PathSet durable_paths;
+  std::set<Mark> durable;
+  for (std::size_t index = names_.size(); index-- > 0;) {
+    const Name& name = names_[index];
+    // A rename is atomic, so undoing it after a sync of its former directory would bring back a durably removed name.
+    const bool is_synced = name.reported < mark && (name.directory == directory || name.former_directory == directory);
+    if (is_synced || is_within_any(name.path.native(), durable_paths) ||
+        is_within_any(name.from.native(), durable_paths)) {
+      release(name);
+      durable.insert(name.reported);
+      durable_paths.insert(name.path.native());
+      if (!name.from.empty()) durable_paths.insert(name.from.native());
+    } else if (name.change == Change::create) {
+      extract_below(durable_paths, name.path);  // an earlier directory with this path is another one
+    } else if (!name.from.empty()) {
+      PathSet moved = extract_below(durable_paths, name.path, name.from);
+      if (name.change == Change::exchange) moved.merge(extract_below(durable_paths, name.from, name.path));
+      durable_paths.merge(moved);
     }
-    return false;
-  };
-  std::erase_if(names_, [&](const Name& name) {
-    if (!is_synced(name) && !has_lost_its_path(name)) return false;
-    release(name);
-    return true;
-  });
+  }
+  std::erase_if(names_, [&](const Name& name) { return durable.contains(name.reported); });
 }
 
 void UnsyncedNames::all_synced(Mark mark) {
@@ -146,6 +184,7 @@ Loss UnsyncedNames::loss_of(const Name& name, Clock::time_point failed) const {
       loss.what = Loss::What::removed;
       break;
     case Change::rename:
+    case Change::replace_directory:
     case Change::exchange:
       loss.what = Loss::What::renamed;
       loss.former = name.from.lexically_relative(root_).native();
@@ -172,9 +211,11 @@ void UnsyncedNames::undo(const Name& name) {
       renameat2(AT_FDCWD, name.path.c_str(), AT_FDCWD, name.from.c_str(), RENAME_EXCHANGE);
       break;
     case Change::rename:
+    case Change::replace_directory:
       // If the rename did not happen, `from` is still there.
       if (!fs::exists(fs::symlink_status(name.from, ignored))) rename(name.path.c_str(), name.from.c_str());
       if (!name.kept.empty()) rename(name.kept.c_str(), name.path.c_str());
+      if (name.change == Change::replace_directory) fs::create_directory(name.path, ignored);
       break;
   }
 }

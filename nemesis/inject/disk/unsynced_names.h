@@ -45,7 +45,7 @@ class UnsyncedNames {
   Loss undo_last(Clock::time_point failed);  // the age of the loss is counted up to `failed`
 
  private:
-  enum class Change : std::uint8_t { create, remove, remove_directory, rename, exchange };
+  enum class Change : std::uint8_t { create, remove, remove_directory, rename, replace_directory, exchange };
   struct Name {
     Mark reported = 0;
     Change change = Change::create;
