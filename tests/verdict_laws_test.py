@@ -332,6 +332,7 @@ class Runs(Project):
         self.build("forgets", "calls-32-bit")
         self.expect(2, "scenario", self.scenario(write(1), POWER_FAILURE, {"sleep": "1s"}, READ),
                     says="could not discard all unsynced writes .*32-bit")
+        self.expect(0, "targets", "check", "./target.yaml", says="- power-failure durability was not tested")
 
     def test_a_pass_names_the_mapped_file_that_a_power_failure_missed(self):
         self.build("maps-a-large-file")

@@ -148,6 +148,8 @@ class FaultTester {
       observations_.clocks_have_effect = last.evidence.effect;
       if (!last.evidence.effect) return {TestStatus::skipped, test.name, "no effect: " + note};
     }
+    if (std::ranges::any_of(last.evidence.counts, [](const auto& count) { return count.first == "nodes_untracked"; }))
+      return {TestStatus::skipped, test.name, "durability was not tested: " + note};
     const bool passed = last.evidence.effect || test.without_effect.empty();
     return {passed ? TestStatus::passed : TestStatus::failed, test.name, note, requests, test.without_effect};
   }
