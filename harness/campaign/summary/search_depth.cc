@@ -55,13 +55,13 @@ std::vector<std::string> unreached_points(const CampaignSummary& night) {
   for (const checker::Situation& situation : checker::situations()) {
     const CampaignCoveragePoint* point = find_point(night, situation.name);
     if (point != nullptr && point->times > 0) continue;
-    const char* field = situation.needs == checker::Needs::leaders    ? "leader"
+    const char* field = situation.needs == checker::Needs::leaders    ? "a leader"
                         : situation.needs == checker::Needs::commits  ? "status.commit_index"
                         : situation.needs == checker::Needs::log_ends ? "status.last_log_index"
                                                                       : "status.log_base";
     sentences.push_back(
         fmt::format("{} ({})", situation.words,
-                    point != nullptr ? point->why_never : fmt::format("cannot be seen without {}", field)));
+                    point != nullptr ? point->why_never : fmt::format("unknown: no run observed {}", field)));
   }
   return sentences;
 }

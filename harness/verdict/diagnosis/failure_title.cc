@@ -28,6 +28,23 @@ std::string stale_read_title(const checker::Witness& witness) {
                      missed->f, (missed->f == "write" ? "of " : "") + value_text(missed->value));
 }
 
+// The time from which the node was running at this index while `ahead` had a higher one.
+nanoseconds start_of_lag(const std::string& node, const IndexSpan& own, const std::vector<IndexSpan>& ahead,
+                         const RoleHistory& roles, nanoseconds end) {
+  nanoseconds start = own.first;
+  for (const IndexSpan& span : ahead) {
+    if (span.index > own.index) break;
+    start = std::max(start, span.last);
+  }
+  bool was_down = false;
+  for (const RoleSpan& span : roles.spans()) {
+    if (span.node != node || span.first > end) continue;
+    if (was_down) start = std::max(start, span.first);
+    was_down = span.is_down();
+  }
+  return start;
+}
+
 // `check` found that the node was behind. Returns false if the status responses do not show that.
 bool describe_lag(const std::string& node, CheckKind check, const HistoryDigest& history, Results& results) {
   const std::vector<FailureMoment> moments = history.moments_of(check);
@@ -46,14 +63,15 @@ bool describe_lag(const std::string& node, CheckKind check, const HistoryDigest&
   const auto& ahead = *std::ranges::max_element(progress.nodes(), {}, rank);
   const std::int64_t goal = rank(ahead).first;
   if (goal <= own->index) return false;
-  const nanoseconds stay = std::min(own->last, end) - own->first;
+  const nanoseconds start = start_of_lag(node, *own, ahead.second, history.roles(), end);
+  const nanoseconds stay = std::min(own->last, end) - start;
   const bool is_stuck = stay >= std::chrono::seconds(2);
   results.title = fmt::format("{} {}: it {}, while {}{} reached {}", node,
                               progress.nodes().at(node).back().index < goal ? "never caught up" : "caught up too late",
                               is_stuck ? fmt::format("stayed at index {} for {}", own->index, duration_text(stay))
                                        : fmt::format("only got to index {}", own->index),
                               leads(ahead.first) ? "its leader " : "", ahead.first, goal);
-  results.outage = {.lagging = node, .from = is_stuck ? own->first : moments.front().time, .to = end};
+  results.outage = {.lagging = node, .from = is_stuck ? start : moments.front().time, .to = end};
   return true;
 }
 

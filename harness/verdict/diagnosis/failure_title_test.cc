@@ -16,12 +16,14 @@ checker::Event reports_index(double time, const char* node, const char* role, st
                              {{"node", node}, {"role", role}, {"term", 2}, {"applied", applied}});
 }
 
-// n1 leads and gains ten entries per second. The step fails at 60 s, and the run ends at 70 s.
+// n1 leads and gains ten entries per second. The step fails at 60 s, and the run ends at 70 s. An index of 0 means that
+// n2 is down.
 Results titled(const ExecutedStep& step, std::int64_t (*index_of_n2)(int second)) {
   HistoryDigest history;
   for (int second = 1; second <= 70; ++second) {
     history.observe(reports_index(second, "n1", "leader", std::int64_t{10} * second));
-    history.observe(reports_index(second, "n2", "follower", index_of_n2(second)));
+    history.observe(index_of_n2(second) == 0 ? checker::of_nemesis(second, "exit", {{"node", "n2"}})
+                                             : reports_index(second, "n2", "follower", index_of_n2(second)));
     if (second == 60) history.observe(checker::at(60, step_event(step)));
   }
   Results results;
@@ -47,6 +49,10 @@ TEST(FailureTitle, SaysOnlyWhatTheStepAndTheStatusShow) {
       {"", "n2", [](int second) { return std::int64_t{second > 65 ? 650 : 5}; },
        "n2 caught up too late: it stayed at index 5 for 59 s, while its leader n1 reached 600"},
       {"", "n2", [](int second) { return std::int64_t{10} * second; }, ""},
+      {"", "n2", [](int second) { return std::int64_t{second > 10 && second < 40 ? 0 : 5}; },
+       "n2 never caught up: it stayed at index 5 for 20 s, while its leader n1 reached 600"},
+      {"", "n2", [](int) { return std::int64_t{300}; },
+       "n2 never caught up: it stayed at index 300 for 30 s, while its leader n1 reached 600"},
       {"", "n3", stuck, ""},
       {"", "", stuck, ""},
       {"no write succeeded for 15 s", "", stuck, "no write succeeded for 15 s"},
