@@ -38,6 +38,13 @@ class Reports(Project):
         self.target(status={"path": "/status", "term": "term", "commit_index": "commit_index"})
         self.expect(255, "targets", "check", "./target.yaml", "--without-faults", says="FAIL status")
 
+    def test_a_leader_in_term_0_gets_the_remedy_from_the_check_and_from_a_run(self):
+        self.build("minimal-status", "term-0")
+        self.target(status={"path": "/status", "role": "role", "term": "term"})
+        self.expect(0, "targets", "check", "./target.yaml", "--without-faults",
+                    says="Before a campaign: .* report the term plus 1 The target passed")
+        self.simulate(2, self.lagging_scenario(), says="report the term plus 1")
+
     def test_after_a_fix_the_search_uses_the_own_target_file_while_it_exists(self):
         self.build("stale")
         test = self.scenario(write(1), write(2), READ)

@@ -311,7 +311,8 @@ struct StatusCheck::State {
     if (nodes.empty()) {
       finding.verdict = Verdict::not_exercised;
       finding.summary =
-          answers == 0 ? "no node ever reported its status" : "every status had term 0, so none was checked";
+          answers == 0 ? "no node ever reported its status"
+                       : "every status had term 0, so none was checked; if terms start at 0, report the term plus 1";
     } else if (violations.empty()) {
       const std::string responses = quantity(answers, "status response") + " from " + quantity(nodes.size(), "node");
       finding.summary = "no conflict in " + responses;

@@ -172,7 +172,7 @@ class Node:
         index = 1 if "lags-in-group" in TRAITS and (self.name, slot) == ("n3", 1) else 9
         role = "leader" if self.name == "n1" and time.monotonic() >= self.leads_from else "follower"
         if "minimal-status" in TRAITS:
-            return f'{{"role":"{role}","term":1}}'
+            return f'{{"role":"{role}","term":{0 if "term-0" in TRAITS else 1}}}'
         if TRAITS & {"advances", "n3-lags"}:
             index = int(10 * (time.monotonic() - self.started))
         if "n3-lags" in TRAITS and self.name == "n3" and index > 5:

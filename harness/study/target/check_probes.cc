@@ -74,17 +74,19 @@ TargetTestResult check_status_probe(const Target& target, NodeProcesses& cluster
     if (reports(target, field) && !status.contains(field)) missing.emplace_back(field);
     if (status.contains(field)) declaration += fmt::format(", {0}: {0}", field);
   }
-  if (missing.empty()) {
-    return {TestStatus::passed, "status", node + " reports " + printable(boost::json::serialize(status), 160)};
-  }
-  const std::string text = fmt::format("{} does not report {}", node, fmt::join(missing, ", "));
+  TargetTestResult result{TestStatus::passed, "status",
+                          node + " reports " + printable(boost::json::serialize(status), 160)};
+  if (status.contains("term") && status.at("term") == 0)
+    result.advice.emplace_back("a status with term 0 is ignored; if terms start at 0, report the term plus 1");
+  if (missing.empty()) return result;
+  result.text = fmt::format("{} does not report {}", node, fmt::join(missing, ", "));
   // `status: PATH` declares no fields, and a server needs only these two.
-  if (!target.status_reading && status.contains("role") && status.contains("term")) {
-    return {TestStatus::skipped, "status",
-            fmt::format("{}; so that no step waits for these, set `status: {{path: {}{}}}`", text, target.status_path,
-                        declaration)};
-  }
-  return {TestStatus::failed, "status", text, {traced_probe(probe.question, response)}};
+  if (target.status_reading || !status.contains("role") || !status.contains("term"))
+    return {TestStatus::failed, "status", result.text, {traced_probe(probe.question, response)}};
+  result.status = TestStatus::skipped;
+  result.advice.push_back(fmt::format("so that no step waits for a missing field, set `status: {{path: {}{}}}`",
+                                      target.status_path, declaration));
+  return result;
 }
 
 TargetTestResult check_groups(const Target& target, NodeProcesses& cluster) {

@@ -146,11 +146,14 @@ int check_target(const TargetCheck& check) {
   const int code = run_in_guarded_sandbox(
       [&] {
         bool failed = false;
+        std::vector<std::string> advice;
         check_cluster(check, unavailable, [&](const TargetTestResult& result) {
           failed = failed || result.status == TestStatus::failed;
+          advice.insert(advice.end(), result.advice.begin(), result.advice.end());
           fmt::print("{}", to_text(result));
           std::fflush(stdout);
         });
+        for (const std::string& line : advice) fmt::print("Before a campaign: {}\n", for_terminal(line));
         if (failed) {
           fmt::print(
               "\nSome tests failed. Fix the target file or the server; see the FAIL lines above.\n"

@@ -24,6 +24,7 @@ struct TargetTestResult {
   std::string text;                       // "cas [1, 2]: ok"
   std::vector<TracedRequest> requests{};  // those that explain a failure, oldest first
   std::string hint{};
+  std::vector<std::string> advice{};  // what the user should change even if all tests pass
   bool operator==(const TargetTestResult&) const = default;
 };
 
