@@ -6,6 +6,7 @@
 #include <cassert>
 #include <iterator>
 #include <map>
+#include <set>
 
 namespace ordeal::nemesis {
 
@@ -53,11 +54,14 @@ std::string name_below(std::string_view folder, std::string_view path) {
 std::string words_of(const std::vector<Loss>& losses) {
   constexpr std::size_t most = 5;
   assert(!losses.empty());
+  // A file that is replaced again and again must not hide the others.
+  std::set<std::string> distinct;
   std::string text = losses.front().node + " lost ";
-  for (std::size_t at = 0; at < std::min(losses.size(), most); ++at) {
-    text += (at == 0 ? "" : ", ") + to_string(losses[at]);
+  for (const Loss& loss : losses) {
+    if (distinct.insert(to_string(loss)).second && distinct.size() <= most)
+      text += (distinct.size() == 1 ? "" : ", ") + to_string(loss);
   }
-  return losses.size() <= most ? text : text + fmt::format(" and {} more", losses.size() - most);
+  return distinct.size() <= most ? text : text + fmt::format(" and {} more", distinct.size() - most);
 }
 
 }  // namespace ordeal::nemesis

@@ -23,5 +23,11 @@ TEST(Loss, NamesItsFileBelowTheDataFolderOnEveryMount) {
   }
 }
 
+TEST(LossText, NamesARepeatedChangeOnce) {
+  std::vector<Loss> losses(9, {.node = "n1", .what = Loss::What::created, .file = "conf"});
+  losses.back().file = "log";
+  EXPECT_EQ(words_of(losses), "n1 lost the creation of conf, the creation of log");
+}
+
 }  // namespace
 }  // namespace ordeal::nemesis

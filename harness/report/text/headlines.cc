@@ -61,7 +61,9 @@ std::vector<Headline> headlines_of(const Results& results, const HistoryDigest& 
     const auto& [node, text, times] = results.outage->logged.front();
     headlines.push_back({"Kept logging", fmt::format("{}, {} times: {}", node, grouped(times), text)});
   }
-  if (const auto overlap = overlap_near(failure_window(results, history), history.roles()))
+  FailureWindow window = failure_window(results, history);
+  if (results.outage) window.from = results.outage->from;
+  if (const auto overlap = overlap_near(window, history.roles()))
     headlines.push_back({"Two leaders", overlap_text(*overlap)});
   const auto worst = std::ranges::max_element(results.findings, {}, &checker::Finding::verdict);
   const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected);

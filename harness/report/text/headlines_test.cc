@@ -47,6 +47,15 @@ TEST(Headlines, NameTwoLeadersOnlyIfTheirClaimsOverlapped) {
   }
 }
 
+TEST(Headlines, OmitALegalOverlapThatEndedBeforeAnOutage) {
+  Results failed = sample_run({.verdict = checker::Verdict::invalid, .operations = 10}).results;
+  for (const int from : {11, 12}) {
+    failed.outage = {.from = std::chrono::seconds(from), .to = std::chrono::seconds(30)};
+    const std::vector<Headline> headlines = headlines_of(failed, digest_of(alternating_claims(10, 2, 3)));
+    EXPECT_EQ(contains(to_summary(failed, "", false, headlines), "Two leaders"), from == 11);
+  }
+}
+
 TEST(HistoryDigest, ListsEachOfTwoSimultaneousLeadersOnce) {
   for (const std::int64_t term : {0, 2}) EXPECT_EQ(digest_of(alternating_claims(1, term, term)).leaders().size(), 2U);
 }

@@ -50,7 +50,8 @@ std::optional<TimeInQuestion> time_of(const checker::Witness& witness) {
 }
 
 std::string suspect_text(const FaultSpan& fault, const TimeInQuestion& time) {
-  std::string when = (fault.injected < time.from ? "active since " : "injected at ") + moment_text(fault.injected);
+  std::string when = (fault.injected < time.from && time.meets(fault) ? "active since " : "injected at ") +
+                     moment_text(fault.injected);
   if (fault.healed && time.holds(*fault.healed)) when += ", healed at " + moment_text(*fault.healed);
   const std::string struck = fault.struck.empty() ? "" : " (" + fault.struck + ")";
   const std::string& seen = fault.losses.empty() && !fault.evidence.empty() ? fault.evidence : fault.note;
@@ -93,6 +94,15 @@ const FaultSpan* swallowed_error(const std::string& node, nanoseconds time, cons
     return std::ranges::none_of(around.exits, [&](const NodeExit& exit) {
       return exit.node == node && exit.time >= fault.began && exit.time <= *fault.healed;
     });
+  });
+  return last == around.faults.rend() ? nullptr : &*last;
+}
+
+// The last power failure before the time in question that took data from a named node; nullptr: none.
+const FaultSpan* earlier_loss(const Inquiry& question, const Surroundings& around) {
+  const auto is_named = [&](const nemesis::Loss& loss) { return question.nodes.contains(loss.node); };
+  const auto last = std::find_if(around.faults.rbegin(), around.faults.rend(), [&](const FaultSpan& fault) {
+    return fault.healed && *fault.healed < question.time.from && std::ranges::any_of(fault.losses, is_named);
   });
   return last == around.faults.rend() ? nullptr : &*last;
 }
@@ -155,6 +165,10 @@ std::vector<std::string> suspects(const Inquiry& question, const Surroundings& a
   for (const FaultSpan& fault : around.faults) {
     if (fault.effect && time.meets(fault) && !swallowed.contains(&fault))
       suspects.push_back(suspect_of(fault, question));
+  }
+  if (const FaultSpan* loss = earlier_loss(question, around)) {
+    suspects.push_back(suspect_of(*loss, question));
+    suspects.back().rank = Rank::near;  // correct nodes lose unsynced data too
   }
   for (const NodeExit& exit : around.exits) {
     if (exit.expected || !time.holds(exit.time) || exit.time == time.to) continue;

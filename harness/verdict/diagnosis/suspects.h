@@ -7,7 +7,7 @@
 // The time in question begins with the call of the last operation that was still right: what it showed or changed is
 // contradicted afterwards. For a conflict between statuses of nodes it begins with the last one that can have been
 // right. A fault counts if it was injected, active or healed in that time; an earlier one only if it made calls to a
-// node's disk fail, and the node went on.
+// node's disk fail, and the node went on, or if it was the last to take unsynced data from a named node.
 
 #pragma once
 

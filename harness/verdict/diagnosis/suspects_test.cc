@@ -107,6 +107,13 @@ TEST(Suspects, IncludeAnEarlierErrorOfTheDiskOnlyIfTheNodeThatAnsweredWentOn) {
   EXPECT_THAT(suspects_of(around), ElementsAre(HasSubstr("pause (n1)")));
 }
 
+TEST(Suspects, IncludeTheLastEarlierLossOfTheNodeThatResponded) {
+  EXPECT_THAT(suspects_of({.faults = {fault("power-failure", 1s, 2s, true, "n3 lost 1 bytes of old"),
+                                      fault("power-failure", 3s, 4s, true, "n3 lost the creation of log"),
+                                      fault("power-failure", 5s, 6s, true, lost_bytes)}}),
+              ElementsAre(HasSubstr("injected at 3.000000 s: n3 lost the creation of log")));
+}
+
 TEST(Suspects, OfAPartitionThatDroppedPacketsOnSomeLinksAreNotSaidToHaveDroppedNothing) {
   FaultSpan partition = fault("partition", 11s, 12s, true, "dropped nothing: n1 from n2");
   partition.evidence = "links_cut 2, links_that_dropped 1, dropped_packets 112";
