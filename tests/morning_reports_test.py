@@ -26,7 +26,7 @@ class Reports(Project):
             self.simulate(1, self.lagging_scenario(*steps), says=LAG)
             self.expect(1, "report", "store/latest", says=LAG + r" Kept logging n3, [\d,]+ times: rejected <entry>")
             self.assertTrue(self.results()["fingerprint"].startswith(fingerprint), self.results()["fingerprint"])
-            self.expect(0, "report", "store/latest", "--bundle", says="# target: " + LAG)
+            self.expect(0, "report", "store/latest", "--bundle", says="# target: " + LAG + r".*\.tar\.gz$")
 
     def test_a_status_with_only_the_required_fields_passes_the_check_of_the_target(self):
         self.build("minimal-status")
@@ -80,7 +80,8 @@ class Reports(Project):
                     command=["${binary}", "${here}/launch", "${node}", "${ip}", "${first.ip}", "${data}"])
         self.build("stale")
         self.expect(1, "scenario", self.scenario(write(1), write(2), READ))
-        self.expect(0, "report", "store/latest", "--bundle", "--to=bug.tar.gz")
+        self.expect(0, "report", "store/latest", "--bundle", "--to=bug.tar.gz",
+                    says="does not contain kvd.* next .* replay bug.tar.gz --binary kvd$")
         shell.unlink()
         self.expect(254, "replay", "bug.tar.gz", says="pass its path with --binary$")
 

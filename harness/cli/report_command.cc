@@ -109,7 +109,9 @@ int bundle_run(const std::string& path, const BundleFlags& flags) {
   for (const std::string& hint : bundle.hints) print("hint", hint);
   print("bundle",
         fmt::format("{} ({}); review it before you publish it", flags.to, bytes_text(fs::file_size(flags.to))));
-  print("next", ordeal_command({"replay", flags.to}));
+  CommandArguments replay{"replay", flags.to};
+  if (!bundle.binary.empty()) replay.insert(replay.end(), {"--binary", as_typed(bundle.binary)});
+  print("next", ordeal_command(replay));
   return static_cast<int>(ExitCode::valid);
 }
 

@@ -118,7 +118,7 @@ std::string steps_section(const Issue& issue) {
   std::string text = "## Steps\n\n";
   text += issue.shrunk.empty() ? "These are the steps of the recorded run. They were not minimized.\n\n"
                                : fmt::format(
-                                     "These are the minimized steps in `{}`. The evidence above is from the original "
+                                     "These are the reduced steps in `{}`. The evidence above is from the original "
                                      "run, so its nodes, values and times may differ.\n\n",
                                      issue.shrunk);
   const std::size_t count = issue.steps.size();

@@ -44,7 +44,7 @@ std::vector<RepeatRate> repeat_rates(const RunDirectory& folder) {
     const std::string text = os::open_file(file).read_rest();
     const char* clock = text.find("\n# Measured in simulated time") == text.npos ? "" : " in simulated time";
     if (re2::RE2::PartialMatch(text, R"(^# Fails (\d+) of (\d+))", &rate.failed, &rate.runs))
-      add("Runs of the minimized test " + file.filename().string() + clock, rate);
+      add("Runs of the reduced test " + file.filename().string() + clock, rate);
   }
   add("Replays of the recorded run", stored_rate(folder.path() / replays_file, "recorded"));
   add("Replays that chose the faulty nodes by role (--retarget)",

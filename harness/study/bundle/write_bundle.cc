@@ -4,9 +4,11 @@
 #include <fmt/ranges.h>
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <set>
 
+#include "harness/cluster/builds/find_binary.h"
 #include "harness/cluster/nodes/start_log.h"
 #include "harness/record/directory/archive.h"
 #include "harness/record/directory/recorded_run.h"
@@ -18,6 +20,7 @@
 #include "harness/record/redaction/secrets.h"
 #include "harness/report/write_reports.h"
 #include "harness/run/process/interruption.h"
+#include "harness/run/process/program.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/shell_word.h"
 #include "harness/study/bundle/open_bundle.h"
@@ -280,6 +283,13 @@ WrittenBundle write_bundle(const RunDirectory& run, const BundleOptions& options
   issue.notes = written.notes;
   issue.bundle = archive;
   written.hints = hints_for(issue, run);
+  const fs::path program = recorded.build.program;
+  if (!paths.root_of(program.string()).empty() && std::ranges::count(written.target_files, program) == 0 &&
+      find_binary(program.filename().string(), program_file().parent_path()) != program) {
+    written.binary = program;
+    written.hints.push_back(fmt::format("The bundle does not contain {}, so say in your issue how to build it.",
+                                        program.filename().string()));
+  }
   stage.write("ISSUE.md", issue_text(issue));
   written.issue = read_file(staged.path() / "ISSUE.md");
   pack_directory(staged.path(), options.archive);

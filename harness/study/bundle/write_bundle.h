@@ -28,6 +28,7 @@ struct WrittenBundle {
   std::vector<std::string> notes;        // what was left out or changed
   std::vector<std::string> hints;        // how the sender can improve the issue
   std::vector<std::string> to_review{};  // the configuration files and environment variables in the bundle
+  std::filesystem::path binary{};        // the tested program, if a replay finds it neither in the bundle nor by name
 };
 
 // Replaces the archive in one step. Throws ConfigError if the run did not fail or is too large.

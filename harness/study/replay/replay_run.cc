@@ -35,7 +35,8 @@ namespace fs = std::filesystem;
 
 // The target is a copy, so the usual advice to edit it would not help.
 fs::path replayed_binary(const std::string& instead, Target target) {
-  target.install_hint += fmt::format("{}pass its path with --binary", target.install_hint.empty() ? "" : "; or ");
+  target.install_hint.insert(0,
+                             fmt::format("pass its path with --binary{}", target.install_hint.empty() ? "" : "; or "));
   return target_binary(instead, target);
 }
 
