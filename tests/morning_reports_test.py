@@ -72,7 +72,19 @@ class Reports(Project):
         test.write_text("name: long\ndescription: long\nnodes: 3\nexploratory: true\nsteps:\n" +
                         "".join(f"- {json.dumps(step)}\n" for step in steps))
         self.simulate(1, "./long.yaml")
-        self.expect(0, "shrink", "store/latest", "--regression", "--budget=1ms", says="scenario of 3 steps")
+        self.expect(0, "shrink", "store/latest", "--regression", "--budget=1ms", "--jobs=2",
+                    says="scenario of 3 steps.* repeat .* --jobs 2 --test-count")
+
+    def test_a_slow_failure_gets_more_time_for_shrinking(self):
+        self.build("stale")
+        for duration, budget in ("1s", "2m"), ("9s", "5m"):
+            test = self.scenario(write(1), {"sleep": duration}, write(2), READ)
+            self.simulate(1, test, says=f"--regression --budget {budget}$")
+
+    def test_an_explanation_without_time_for_one_run_names_the_flag_that_helps(self):
+        self.build("stale")
+        self.expect(1, "scenario", self.scenario(write(1), {"sleep": "2s"}, write(2), READ))
+        self.expect(2, "explain", "store/latest", "--budget=1s", says="out of time .* larger --budget")
 
     def test_a_bundle_without_its_binary_names_the_flag_that_helps(self):
         shell = shutil.copy(shutil.which("dash") or shutil.which("sh"), self.root / "kvd")

@@ -42,15 +42,16 @@ std::string repeat_flags(const Test& test) {
          (test.clock.is_simulated ? " --deterministic --calibration off" : "");
 }
 
-void write_scenario(const Shrunk& scenario, const fs::path& file, const Test& test, const RunDirectory& run) {
+void write_scenario(const Shrunk& scenario, const fs::path& file, const Test& test, const RunDirectory& run, int jobs) {
   write_file(file, scenario.text);
   const int passes = scenario.passes_for_fix;
   const bool is_exact = test.clock.is_simulated && passes == 0 && scenario.rate.failed == 2;
   fmt::print("steps        {} (originally {})\nfails        {}\n", scenario.size, scenario.size_before,
              is_exact ? "every time (two runs had the same digest)" : to_string(scenario.rate));
   if (passes > 0) fmt::print("fixed if     {} seeds in a row pass (99% confidence)\n", passes);
-  fmt::print("scenario     {}\nrepeat       {} scenario {} --target {}{}{}\n", as_typed(file), program_as_typed(),
+  fmt::print("scenario     {}\nrepeat       {} scenario {} --target {}{}{}{}\n", as_typed(file), program_as_typed(),
              shell_word(as_typed(file)), shell_word(as_typed(fs::absolute(run.target()))), repeat_flags(test),
+             passes > 0 && jobs > 0 ? fmt::format(" --jobs {}", jobs) : "",
              passes > 0 ? fmt::format(" --test-count {}", passes) : "");
 }
 
@@ -97,7 +98,7 @@ int shrink(const ShrinkFlags& flags) {
   }
   const fs::path scenario = flags.regression ? fs::absolute(flags.to.empty() ? folder.regression() : fs::path(flags.to))
                                              : fs::absolute(file).replace_filename(folder.shrunk_scenario().filename());
-  if (small.scenario) write_scenario(*small.scenario, scenario, run.test, folder);
+  if (small.scenario) write_scenario(*small.scenario, scenario, run.test, folder, flags.jobs);
   if ((small.plan || small.scenario) && !flags.control.empty())
     fmt::print("control      passed on {}\n", flags.control);
   // A scenario that was shrunk deterministically may fail only with this seed and build.

@@ -1,5 +1,7 @@
 #include "harness/study/next_step.h"
 
+#include <algorithm>
+#include <chrono>
 #include <stdexcept>
 
 #include "harness/record/directory/test_files.h"
@@ -43,7 +45,11 @@ CommandArguments step_after(const RunDirectory& run) try {
   const bool is_shrunk = exists(run.regression()) || exists(run.shrunk_scenario()) || exists(run.shrunk_plan());
   if (is_shrunk || exists(run.not_shrunk()) || results.plan == regression_name || needs_control(results))
     return {"report", path, "--bundle"};
-  return {"shrink", path, "--regression", "--budget", "2m"};
+  constexpr int runs_to_shrink = 30;
+  const auto budget =
+      std::chrono::ceil<std::chrono::minutes>(runs_to_shrink * (results.load_ended - results.load_began));
+  return {"shrink", path, "--regression", "--budget",
+          std::to_string(std::clamp<std::int64_t>(budget.count(), 2, 30)) + "m"};
 } catch (const std::runtime_error&) {  // the results are missing or damaged
   return {"check", as_typed(run.path())};
 }

@@ -91,6 +91,9 @@ class Experimenter {
   bool time_is_up() const { return batch_.interrupted(); }
 
   void report_rate(const Rate& rate, const std::string& what) const {
+    if (rate.runs == 0 && time_is_up())
+      return options_.report(
+          fmt::format("out of time before a run {} had a verdict; use `ordeal explain` with a larger --budget", what));
     options_.report(fmt::format("{:>2} of {:>2} runs failed {}", rate.failed, rate.runs, what));
   }
 
