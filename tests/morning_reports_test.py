@@ -78,8 +78,8 @@ class Reports(Project):
     def test_a_slow_failure_gets_more_time_for_shrinking(self):
         self.build("stale")
         for duration, budget in ("1s", "2m"), ("9s", "5m"):
-            test = self.scenario(write(1), {"sleep": duration}, write(2), READ)
-            self.simulate(1, test, says=f"--regression --budget {budget}$")
+            self.simulate(1, self.scenario(write(1), {"sleep": duration}, write(2), READ))
+            self.expect(1, "report", "store/latest", says=f"--regression --budget {budget}$")
 
     def test_an_explanation_without_time_for_one_run_names_the_flag_that_helps(self):
         self.build("stale")

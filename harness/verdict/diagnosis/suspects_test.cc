@@ -109,9 +109,9 @@ TEST(Suspects, IncludeAnEarlierErrorOfTheDiskOnlyIfTheNodeThatAnsweredWentOn) {
 
 TEST(Suspects, IncludeTheLastEarlierLossOfTheNodeThatResponded) {
   EXPECT_THAT(suspects_of({.faults = {fault("power-failure", 1s, 2s, true, "n3 lost 1 bytes of old"),
-                                      fault("power-failure", 3s, 4s, true, "n3 lost the creation of log"),
+                                      fault("power-failure", 3s, 4s, true, "n3 lost 9 bytes of log"),
                                       fault("power-failure", 5s, 6s, true, lost_bytes)}}),
-              ElementsAre(HasSubstr("injected at 3.000000 s: n3 lost the creation of log")));
+              ElementsAre(HasSubstr("injected at 3.000000 s: n3 lost 9 bytes of log")));
 }
 
 TEST(Suspects, OfAPartitionThatDroppedPacketsOnSomeLinksAreNotSaidToHaveDroppedNothing) {
