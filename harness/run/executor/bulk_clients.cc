@@ -1,7 +1,6 @@
 #include "harness/run/executor/bulk_clients.h"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
 
 #include <algorithm>
 #include <atomic>
@@ -17,20 +16,9 @@
 #include <utility>
 
 #include "harness/spec/script/reserved_keys.h"
+#include "os/open_file_limit.h"
 
 namespace ordeal::harness {
-namespace {
-
-// Returns the new limit.
-std::uint64_t raise_open_file_limit() {
-  constexpr rlim_t wanted = 65536;  // some programs close every possible descriptor when they start
-  rlimit limit{};
-  ::getrlimit(RLIMIT_NOFILE, &limit);
-  const rlimit raised{std::clamp(wanted, limit.rlim_cur, limit.rlim_max), limit.rlim_max};
-  return ::setrlimit(RLIMIT_NOFILE, &raised) == 0 ? raised.rlim_cur : limit.rlim_cur;
-}
-
-}  // namespace
 
 // What the clients of one step share. In an unnamed namespace, GCC would warn about the coroutine frame that uses it.
 struct BulkJob {
@@ -96,7 +84,7 @@ struct BulkClients::State {
   Recorder& recorder;
   ProcessNumbers& processes;
   // A redirected client has several connections, and the rest of the run needs descriptors too.
-  const std::uint64_t max_clients = raise_open_file_limit() / 4;
+  const std::uint64_t max_clients = os::raise_open_file_limit(65536) / 4;
   std::atomic<std::uint64_t> clients = 0;
   std::int64_t last_value = 1'000'000'000;  // the largest that another step can write; used only by the loop's thread
   boost::asio::io_context io{1};
