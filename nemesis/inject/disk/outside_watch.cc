@@ -54,14 +54,27 @@ void OutsideWatch::observe(pid_t thread, const seccomp_data& call) {
       return observe_read(link);
     case CallKind::write:
     case CallKind::transfer:
+      return observe_write(link, Clock::now(),
+                           [&] { return extent_of(thread, call).value_or(Extent{}).durable.has_value(); });
     case CallKind::resize:
       return observe_write(link, Clock::now());
     case CallKind::map:
       observe_read(link);
       return observe_write(link, Clock::time_point::max());
     case CallKind::submit:
-      for (const Submission& one : submissions_of(thread, call))
-        observe_write(proc_descriptor(thread, one.descriptor), Clock::now());
+      for (const Submission& one : submissions_of(thread, call)) {
+        const std::string file = proc_descriptor(thread, one.descriptor);
+        observe_write(file, Clock::now(), [&] { return one.write && one.write->durable; });
+        if (one.sync) observe_sync(file);
+      }
+      return;
+    case CallKind::sync:
+      return observe_sync(link);
+    case CallKind::sync_all:
+    case CallKind::sync_mapping:
+      for (auto& [identity, file] : written_) {
+        if (kind_of(call) == CallKind::sync_all || file.last == Clock::time_point::max()) file.unsynced_as.reset();
+      }
       return;
     default:
       return;
@@ -101,7 +114,8 @@ void OutsideWatch::observe_name(pid_t thread, const seccomp_data& call) {
   if (status ? status->is_file : paths->may_create) report_write(*name, status);
 }
 
-void OutsideWatch::observe_write(const std::string& link, Clock::time_point time) {
+void OutsideWatch::observe_write(const std::string& link, Clock::time_point time,
+                                 const std::function<bool()>& is_durable) {
   const std::optional<std::string> name = name_if_outside(link_target(link).value_or(""));
   if (!name) return;
   const std::optional<Status> status = status_of(link);
@@ -111,14 +125,23 @@ void OutsideWatch::observe_write(const std::string& link, Clock::time_point time
   Written& file = written_[status->identity];
   file.last = std::max(file.last, time);
   if (status->is_empty) file.before_restart.reset();
+  if (!file.unsynced_as && !(is_durable && is_durable())) file.unsynced_as = name;  // asking reads from /proc
+}
+
+void OutsideWatch::observe_sync(const std::string& link) {
+  if (written_.empty()) return;
+  const std::optional<Status> status = status_of(link);
+  if (status && written_.contains(status->identity)) written_.at(status->identity).unsynced_as.reset();
 }
 
 void OutsideWatch::observe_read(const std::string& link) {
   const std::optional<Status> status = status_of(link);
   if (!status || status->is_empty || !written_.contains(status->identity)) return;
-  const auto last_write = std::exchange(written_.at(status->identity).before_restart, std::nullopt);
+  Written& file = written_.at(status->identity);
+  const auto last_write = std::exchange(file.before_restart, std::nullopt);
   if (!last_write) return;
-  if (const auto name = name_if_outside(link_target(link).value_or("")))
+  const std::string path = link_target(link).value_or("");
+  if (const auto name = is_within(path, data_) ? file.unsynced_as : name_if_outside(path))
     report_once({node_, *name, OutsideFile::Use::read_back, Clock::now() - *last_write});
 }
 

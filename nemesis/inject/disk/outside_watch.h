@@ -1,5 +1,6 @@
 // Notices in a node's system calls which regular files it writes outside its data directory, and which of them it reads
-// after a restart. That tells state from logs, which are only written. It changes no call. Any thread.
+// after a restart. That tells state from logs, which are only written. A file that is moved into the data directory
+// counts until it is synced, because no power failure can undo its earlier writes. It changes no call. Any thread.
 
 #pragma once
 
@@ -44,12 +45,14 @@ class OutsideWatch {
   struct Written {
     Clock::time_point last{};                           // max(): it is mapped, so at any time
     std::optional<Clock::time_point> before_restart{};  // nullopt: it holds nothing of an earlier life
+    std::optional<std::string> unsynced_as{};           // its name when it was written; nullopt: it is synced
   };
 
   static std::optional<Status> status_of(const std::string& path, int flags = 0);
   std::optional<std::string> name_if_outside(const std::string& path) const;
   void observe_name(pid_t thread, const seccomp_data& call);
-  void observe_write(const std::string& link, Clock::time_point time);
+  void observe_write(const std::string& link, Clock::time_point time, const std::function<bool()>& is_durable = {});
+  void observe_sync(const std::string& link);
   void observe_read(const std::string& link);
   void report_write(const std::string& name, const std::optional<Status>& status);
   void report_once(const OutsideFile& file);

@@ -36,9 +36,17 @@ TEST_F(OutsideWatchTest, NamesOnlyRegularFilesOutsideTheDataDirectory) {
 }
 
 TEST_F(OutsideWatchTest, AFileIsReadBackOnlyIfItsContentsOutlivedARestart) {
-  live("for f in wal log conf new moved; do echo x >$f; done; read x <log; mv new renamed; mv moved data");
-  live("echo y >>wal; echo y >>log; echo y >conf; for f in wal conf renamed data/moved; do read x <$f; done");
+  live("for f in wal log conf new; do echo x >$f; done; read x <log; mv new renamed");
+  live("echo y >>wal; echo y >>log; echo y >conf; for f in wal conf renamed; do read x <$f; done");
   EXPECT_THAT(paths(OutsideFile::Use::read_back), ::testing::ElementsAre("renamed", "wal"));
+}
+
+TEST_F(OutsideWatchTest, AFileThatIsMovedIntoTheDataDirectoryCountsAsOutsideUntilItIsSynced) {
+  live(
+      "for f in before after never; do echo x >$f; done; echo x | dd of=direct oflag=dsync;"
+      "sync before; mv before after never direct data; sync data/after");
+  live("for f in data/*; do read x <$f; done");
+  EXPECT_THAT(paths(OutsideFile::Use::read_back), ::testing::ElementsAre("never"));
 }
 
 TEST_F(OutsideWatchTest, AFileFromBeforeTheRunIsLeftOver) {
