@@ -10,4 +10,8 @@ namespace ordeal::os {
 // inherit it, and some programs close every possible descriptor when they start, so ask for no more than is needed.
 std::uint64_t raise_open_file_limit(std::uint64_t wanted);
 
+// Whether an open descriptor lies in the first `share` of the limit. A new descriptor has the lowest free number, so a
+// component that keeps only such descriptors leaves the rest to the others.
+bool is_within_open_file_limit(int descriptor, double share);
+
 }  // namespace ordeal::os

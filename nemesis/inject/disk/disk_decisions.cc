@@ -7,12 +7,14 @@
 
 #include <cerrno>
 #include <cstring>
+#include <system_error>
 
 #include "nemesis/inject/disk/call_memory.h"
 #include "nemesis/inject/disk/call_paths.h"
 #include "nemesis/inject/disk/mapped_parts.h"
 #include "nemesis/inject/disk/node_call.h"
 #include "nemesis/inject/disk/node_disk_state.h"
+#include "os/open_file_limit.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -88,14 +90,18 @@ std::optional<UndoLog::Inode> NodeDisk::State::track(const std::string& path) {
   if (log.tracks(inode)) return inode;
   const std::optional<std::string> real = real_path_within(path, log.folder());
   if (!real) return std::nullopt;
-  const int descriptor = open(path.c_str(), O_RDWR | O_CLOEXEC | O_NONBLOCK);
-  if (descriptor < 0) {
-    note_trouble(fmt::format("unsynced writes to {} cannot be discarded: cannot open the file: {}",
-                             fs::path(*real).lexically_relative(log.folder()).native(), std::strerror(errno)));
-    return std::nullopt;
+  os::Descriptor file = os::open_file(path, O_RDWR | O_NONBLOCK);
+  const int error = errno;
+  if (file.is_open() && os::is_within_open_file_limit(file.get(), 0.5)) {
+    log.track(inode, file.release());
+    return inode;
   }
-  log.track(inode, descriptor);
-  return inode;
+  note_trouble(file.is_open() ? "the nodes have too many unsynced files to track; raise `ulimit -n`"
+                              : fmt::format("unsynced writes to {} cannot be discarded: cannot open the file: {}",
+                                            name_below(log.folder().native(), *real), std::strerror(error)));
+  missed_files.insert(inode);
+  log.synced(inode, log.mark(), UndoLog::Sync::all);  // the write may be synchronous, and so commit the journal
+  return std::nullopt;
 }
 
 CallOutcome NodeDisk::State::decide_read(pid_t thread, const seccomp_data& call) {
@@ -159,7 +165,11 @@ CallOutcome NodeDisk::State::decide_open(pid_t thread, const seccomp_data& call)
 
 CallOutcome NodeDisk::State::decide_name(pid_t thread, const seccomp_data& call) {
   const auto paths = paths_of(thread, call);
-  if (!paths || !is_within(paths->path, log.folder())) return {};
+  if (!paths) return {};
+  if (!is_within(paths->path, log.folder())) {
+    if (is_within(paths->from, log.folder())) log.before_move_out();
+    return {};
+  }
   std::error_code ignored;
   const auto exists = [&] { return fs::exists(fs::symlink_status(paths->path, ignored)); };
   switch (kind_of(call)) {
@@ -189,14 +199,19 @@ std::optional<DiskStep> NodeDisk::State::sync_of(const std::string& path, UndoLo
   if (!log.tracks(inode) && !real_path_within(path, log.folder())) return std::nullopt;
   os::Descriptor file = log.tracks(inode) ? os::Descriptor(fcntl(log.descriptor(inode), F_DUPFD_CLOEXEC, 0))
                                           : os::open_file(path, O_RDONLY | O_NONBLOCK);  // enough for a sync
-  if (file.get() < 0) {
-    note_trouble(fmt::format("cannot open {}: {}", path, std::strerror(errno)));
-    return std::nullopt;
-  }
+  if (!file.is_open()) throw std::system_error(errno, std::generic_category(), "cannot open a file to sync it");
   return DiskStep{.kind = S_ISDIR(status.st_mode) ? DiskStep::Kind::names : DiskStep::Kind::file,
                   .inode = inode,
                   .sync = sync,
                   .file = std::move(file)};
+}
+
+// The data directory's parent, or the directory from which a file was moved in, can make a change durable. No fault
+// applies to such a sync, and its end is not seen.
+void NodeDisk::State::note_outside_sync(const std::string& path) {
+  struct stat status{};
+  if (stat(path.c_str(), &status) == 0 && S_ISDIR(status.st_mode))
+    log.before_outside_sync({status.st_dev, status.st_ino});
 }
 
 // Linux reports a failure once to each open file. A sync by someone who has not seen the failure would fail as well, so
@@ -210,9 +225,12 @@ void NodeDisk::State::drop_if_repeated(pid_t thread, int descriptor, const UndoL
 }
 
 CallOutcome NodeDisk::State::decide_sync(pid_t thread, const seccomp_data& call) {
-  std::optional<DiskStep> step = sync_of(proc_descriptor(thread, descriptor_of(call)),
-                                         call.nr == __NR_fdatasync ? UndoLog::Sync::data : UndoLog::Sync::all);
-  if (!step) return {};
+  const std::string file = proc_descriptor(thread, descriptor_of(call));
+  std::optional<DiskStep> step = sync_of(file, call.nr == __NR_fdatasync ? UndoLog::Sync::data : UndoLog::Sync::all);
+  if (!step) {
+    note_outside_sync(file);
+    return {};
+  }
   if (const int error = error_for(DiskCall::fsync)) {
     failed_syncs[step->inode] = {process_of(thread), thread, descriptor_of(call), log.mark()};
     return {.error = error};
@@ -243,6 +261,7 @@ CallOutcome NodeDisk::State::decide_sync_all(pid_t thread, const seccomp_data& c
 CallOutcome NodeDisk::State::decide_sync_mapping(pid_t thread, const seccomp_data& call) {
   const auto parts = mapped_parts(thread, call);
   if (!parts) {
+    note_trouble("an msync of a file without a name counted as a sync of all files");
     log.all_synced(log.mark());
     return {};
   }

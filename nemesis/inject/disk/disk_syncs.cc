@@ -74,10 +74,12 @@ bool NodeDisk::State::perform(std::unique_lock<std::mutex>& lock, const NodeLife
 void NodeDisk::State::tell_synced(const DiskStep& step, UndoLog::Mark mark) {
   switch (step.kind) {
     case DiskStep::Kind::file:
+      missed_files.erase(step.inode);
       return log.synced(step.inode, mark, step.sync);
     case DiskStep::Kind::names:
       return log.names_synced(step.inode, mark);
     case DiskStep::Kind::everything:
+      missed_files.clear();
       return log.all_synced(mark);
     case DiskStep::Kind::part:
       if (!log.tracks(step.inode)) return log.synced(step.inode, mark, step.sync);

@@ -11,6 +11,7 @@
 #include <linux/magic.h>
 #include <sys/vfs.h>
 #include "nemesis/inject/disk/node_disk_state.h"
+#include "os/open_file_limit.h"
 
 namespace ordeal::nemesis {
 
@@ -18,7 +19,9 @@ namespace fs = std::filesystem;
 using std::chrono::nanoseconds;
 
 NodeDisk::NodeDisk(fs::path folder, fs::path stash, std::function<void()> before_error, bool journaled)
-    : state_(std::make_unique<State>(fs::weakly_canonical(folder), stash, std::move(before_error), journaled)) {}
+    : state_(std::make_unique<State>(fs::weakly_canonical(folder), stash, std::move(before_error), journaled)) {
+  os::raise_open_file_limit(16384);  // each unsynced file stays open
+}
 
 NodeDisk::~NodeDisk() {
   state_->end_life();
@@ -84,7 +87,10 @@ void NodeDisk::State::answer(const NodeLife& of, std::uint64_t id, int error, bo
 }
 
 void NodeDisk::State::note_trouble(const std::string& what) {
-  if (std::ranges::find(troubles, what) == troubles.end()) troubles.push_back(what);
+  constexpr std::size_t max_troubles = 5;
+  if (std::ranges::find(troubles, what) != troubles.end()) return;
+  if (troubles.size() == max_troubles) troubles.pop_back();  // the newest may be the one that explains a verdict
+  troubles.push_back(what);
 }
 
 // --- faults
@@ -127,6 +133,7 @@ void NodeDisk::forget() {
   state_->log.forget();
   state_->damaged = false;
   state_->blind = false;
+  state_->missed_files.clear();
   state_->troubles.clear();
 }
 
@@ -156,9 +163,11 @@ void NodeDisk::cut_power() {
 
 UndoLog::Losses NodeDisk::lose(bool torn, std::uint64_t draw) {
   const std::lock_guard lock(state_->mutex);
-  if (!state_->blind) return state_->log.lose(torn, draw, state_->power_failed);
-  state_->log.forget();
-  return {.is_untracked = true};
+  if (state_->blind) state_->log.forget();
+  UndoLog::Losses losses = state_->log.lose(torn, draw, state_->power_failed);
+  losses.is_untracked = state_->blind || !state_->missed_files.empty();
+  state_->missed_files.clear();
+  return losses;
 }
 
 void NodeDisk::damage() {

@@ -10,6 +10,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <thread>
 #include <vector>
 
@@ -40,6 +41,7 @@ struct NodeDisk::State {
   CallOutcome decide_sync_mapping(pid_t thread, const seccomp_data& call);
   CallOutcome decide_submit(pid_t thread, const seccomp_data& call);
   CallOutcome refuse(const seccomp_data& call);
+  void note_outside_sync(const std::string& path);
   void note_mapping(pid_t thread, const seccomp_data& call);
   void drop_if_repeated(pid_t thread, int descriptor, const UndoLog::Inode& inode);
   std::optional<UndoLog::Inode> track(const std::string& path);
@@ -82,7 +84,8 @@ struct NodeDisk::State {
   };
   std::map<UndoLog::Inode, FailedSync> failed_syncs;  // the files whose last sync in this life has failed
   std::vector<std::string> troubles;
-  bool blind = false;  // files were changed without the log, so nothing can be undone
+  std::set<UndoLog::Inode> missed_files;  // with unsynced writes that the log could not track
+  bool blind = false;                     // files were changed without the log, so nothing can be undone
   bool damaged = false;
   UndoLog::Clock::time_point power_failed{};
   std::shared_ptr<NodeLife> life;

@@ -3,6 +3,8 @@
 #include "nemesis/inject/disk/node_disk.h"
 
 #include <gmock/gmock.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/uio.h>
 
 #include <algorithm>
@@ -143,6 +145,89 @@ TEST_F(NodeDiskTest, ANodeThatRunsA32BitProgramLosesNothingAndTheUserIsToldWhy) 
   EXPECT_THAT(disk_->trouble(), ::testing::HasSubstr("32-bit"));
 }
 #endif
+
+TEST_F(NodeDiskTest, TooManyUnsyncedFilesLeaveDescriptorsForTheHarnessAndAreReported) {
+  rlimit original{};
+  getrlimit(RLIMIT_NOFILE, &original);
+  const rlimit low{100, original.rlim_max};
+  for (const bool is_synced : {false, true}) {
+    begin_anew();
+    ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &low), 0);
+    start([&] {
+      for (int number = 0; number < 200; ++number) {
+        const os::Descriptor file(make(std::to_string(number).c_str()));
+        put(file.get(), "x");
+        if (is_synced && number > 0) fsync(file.get());
+      }
+      sync_folder();
+    });
+    EXPECT_EQ(text("199"), "x");
+    EXPECT_EQ(power_failure().is_untracked, !is_synced);
+    EXPECT_EQ(text("0"), "");
+    EXPECT_EQ(disk_->trouble().find("ulimit") == std::string::npos, is_synced);
+    EXPECT_LT(disk_->trouble().size(), 1000U);
+    setrlimit(RLIMIT_NOFILE, &original);
+  }
+}
+
+TEST_F(NodeDiskTest, TheLimitOfOpenFilesIsRaised) {
+  rlimit limit{};
+  getrlimit(RLIMIT_NOFILE, &limit);
+  limit.rlim_cur = 100;
+  ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &limit), 0);
+  disk_.emplace(root_ / "data", root_ / "stash", [] {});
+  EXPECT_GT(sysconf(_SC_OPEN_MAX), 100);
+}
+
+TEST_F(NodeDiskTest, ChangesAtTheBoundaryOfTheDataDirectoryFollowTheSameRules) {
+  const struct {
+    const char *rule, *script, *contents;
+    bool is_journaled = false;
+  } table[] = {
+      {"the parent makes a new data directory durable", "rmdir data; mkdir data; sync .; :>data/a; sync data", "a="},
+      {"the parent makes a renamed one durable", "mkdir new; :>new/a; mv -T new data; sync .", "a="},
+      {"without a sync, the former one returns", "mkdir new; :>new/a; mv -T new data", ""},
+      {"the source directory makes a move durable", "mkdir s; :>s/a; mv s/a data; sync s", "a="},
+      {"a file does not stay for lack of its source directory", "mkdir s; :>s/a; mv s/a data; rmdir s", ""},
+      {"an unrelated directory makes nothing durable", "mkdir s; :>data/a; sync s", "", true},
+      {"a move out does not overtake the journal", ":>data/old; sync data; :>data/new; mv data/old .", "new=", true},
+  };
+  for (const auto& [rule, script, expected, is_journaled] : table) {
+    for (const auto& entry : fs::directory_iterator(root_)) fs::remove_all(entry);
+    fs::create_directory(root_ / "data");
+    disk_.emplace(root_ / "data", root_ / "stash", [] {}, is_journaled);
+    const std::string command = std::string("set -e; cd ..; ") + script;
+    spawn([&] { execl("/bin/sh", "sh", "-c", command.c_str(), nullptr); });
+    int status = -1;
+    waitpid(std::exchange(child_, 0), &status, 0);
+    ASSERT_EQ(status, 0) << rule;
+    disk_->lose(false, 0);
+    EXPECT_EQ(contents(), expected) << rule;
+  }
+}
+
+TEST_F(NodeDiskTest, ASyncOfADirectoryThatReusesAnInodeMakesNoEarlierMoveDurable) {
+  start([] {
+    mkdir("staging", 0700), mkdir("kept", 0700);
+    sync_folder();
+    close(make("staging/a"));
+    rename("staging/a", "kept/a"), rmdir("staging"), mkdir("other", 0700);
+    fsync(open("other", O_RDONLY));
+  });
+  power_failure();
+  EXPECT_EQ(text("kept/a"), "(none)");
+}
+
+TEST_F(NodeDiskTest, ARestoredDirectoryHasItsFormerMode) {
+  start([] {
+    mkdir("removed", 0700), mkdir("replaced", 0700), mkdir("new", 0755);
+    sync_folder();
+    rmdir("removed"), rename("new", "replaced");
+  });
+  power_failure();
+  for (const char* name : {"removed", "replaced"})
+    EXPECT_EQ(fs::status(root_ / "data" / name).permissions(), fs::perms::owner_all) << name;
+}
 
 TEST_F(NodeDiskTest, BytesThatAKilledProcessLeftUnsyncedAreLostInTheNextLife) {
   start([] {

@@ -193,6 +193,14 @@ void UndoLog::names_synced(const Inode& folder, Mark mark) {
   names_.synced(folder, mark);
 }
 
+void UndoLog::before_move_out() {
+  if (journaled_) names_.all_synced(next_);
+}
+
+void UndoLog::before_outside_sync(const Inode& directory) {
+  if (names_.has_change_in(directory)) names_synced(directory, next_);
+}
+
 void UndoLog::all_synced(Mark mark) {
   for (auto& [inode, file] : files_) {
     file.update_copy(0, no_end);

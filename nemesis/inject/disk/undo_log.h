@@ -50,7 +50,7 @@ class UndoLog {
     std::vector<Loss> what{};                    // each file and name, without the node
     std::vector<std::string> never_rewritten{};  // the files that lost pages because of drop_pages()
     std::vector<std::string> not_compared{};     // mapped files beyond the limits, whose mapped writes have survived
-    bool is_untracked = false;                   // the log has missed changes, so nothing was undone
+    bool is_untracked = false;                   // the log has missed changes, which have survived
     bool operator==(const Losses&) const = default;
   };
 
@@ -80,6 +80,8 @@ class UndoLog {
   void before_rename(const std::filesystem::path& from, const std::filesystem::path& to, bool exchange) {
     names_.before_rename(next_++, from, to, exchange);
   }
+  void before_move_out();  // such a move is never undone, since the file is not watched afterwards
+  void before_outside_sync(const Inode& directory);
 
   Mark mark() const { return next_; }
   void synced(const Inode& inode, Mark mark, Sync sync);  // the file was synced, including everything before the mark

@@ -14,6 +14,7 @@
 #include <stdexcept>
 
 #include "nemesis/inject/disk/call_paths.h"
+#include "os/open_file_limit.h"
 
 namespace ordeal::nemesis {
 namespace {
@@ -104,20 +105,33 @@ void UnsyncedNames::before_remove(Mark reported, const fs::path& path) {
                     .change = directory ? Change::remove_directory : Change::remove,
                     .path = path,
                     .kept = directory ? fs::path() : keep(path),
-                    .directory = parent_inode_of(path)});
+                    .directory = parent_inode_of(path),
+                    .mode = static_cast<fs::perms>(status.st_mode) & fs::perms::mask});
 }
 
 void UnsyncedNames::before_rename(Mark reported, const fs::path& from, const fs::path& to, bool exchange) {
   if (!rename_has_effect(from, to, exchange)) return;
   std::error_code ignored;
-  const Change change = fs::is_directory(fs::symlink_status(to, ignored)) ? Change::replace_directory : Change::rename;
+  const fs::file_status replaced = fs::symlink_status(to, ignored);
+  const Change change = fs::is_directory(replaced) ? Change::replace_directory : Change::rename;
   names_.push_back({.reported = reported,
                     .change = exchange ? Change::exchange : change,
                     .path = to,
                     .from = from,
                     .kept = exchange ? fs::path() : keep(to),
                     .directory = parent_inode_of(to),
-                    .former_directory = parent_inode_of(from)});
+                    .former_directory = parent_inode_of(from),
+                    .mode = replaced.permissions()});
+  if (from.parent_path() == to.parent_path()) return;
+  for (const fs::path& path : {from, to}) {
+    os::Descriptor parent = os::open_file(path.parent_path(), O_PATH);
+    // Unsynced files need the descriptors more.
+    if (os::is_within_open_file_limit(parent.get(), 0.125)) names_.back().held.push_back(std::move(parent));
+  }
+}
+
+bool UnsyncedNames::has_change_in(const Inode& directory) const {
+  return std::ranges::any_of(names_, [&](const Name& name) { return name.is_in(directory); });
 }
 
 // A durable change makes the earlier changes at or below its paths durable, and these do the same in turn. Otherwise,
@@ -132,7 +146,7 @@ void UnsyncedNames::synced(const Inode& directory, Mark mark) {
   for (std::size_t index = names_.size(); index-- > 0;) {
     const Name& name = names_[index];
     // A rename is atomic, so undoing it after a sync of its former directory would bring back a durably removed name.
-    const bool is_synced = name.reported < mark && (name.directory == directory || name.former_directory == directory);
+    const bool is_synced = name.reported < mark && name.is_in(directory);
     if (is_synced || is_within_any(name.path.native(), durable_paths) ||
         is_within_any(name.from.native(), durable_paths)) {
       release(name);
@@ -197,6 +211,9 @@ Loss UnsyncedNames::loss_of(const Name& name, Clock::time_point failed) const {
 // are expected here.
 void UnsyncedNames::undo(const Name& name) {
   std::error_code ignored;
+  const auto restore_directory = [&] {
+    if (fs::create_directory(name.path, ignored)) fs::permissions(name.path, name.mode, ignored);
+  };
   switch (name.change) {
     case Change::create:
       fs::remove_all(name.path, ignored);
@@ -205,7 +222,7 @@ void UnsyncedNames::undo(const Name& name) {
       if (!name.kept.empty()) rename(name.kept.c_str(), name.path.c_str());
       break;
     case Change::remove_directory:
-      fs::create_directory(name.path, ignored);
+      restore_directory();
       break;
     case Change::exchange:
       renameat2(AT_FDCWD, name.path.c_str(), AT_FDCWD, name.from.c_str(), RENAME_EXCHANGE);
@@ -213,9 +230,11 @@ void UnsyncedNames::undo(const Name& name) {
     case Change::rename:
     case Change::replace_directory:
       // If the rename did not happen, `from` is still there.
-      if (!fs::exists(fs::symlink_status(name.from, ignored))) rename(name.path.c_str(), name.from.c_str());
+      if (!fs::exists(fs::symlink_status(name.from, ignored)) && rename(name.path.c_str(), name.from.c_str()) != 0 &&
+          !is_within(name.from, root_))
+        fs::remove_all(name.path, ignored);  // the removal of an outside directory is not undone
       if (!name.kept.empty()) rename(name.kept.c_str(), name.path.c_str());
-      if (name.change == Change::replace_directory) fs::create_directory(name.path, ignored);
+      if (name.change == Change::replace_directory) restore_directory();
       break;
   }
 }

@@ -1,8 +1,8 @@
 // The creations, removals and renames below one directory that are not durable yet, and how to undo them. One thread at
 // a time.
 //
-// A change is durable once its directory is synced; for a move, either directory suffices. The durable move or removal
-// of a directory includes the earlier changes within it.
+// A change is durable once its directory is synced; for a move, either directory suffices. A durable change includes
+// the earlier changes at or below its paths.
 
 #pragma once
 
@@ -16,6 +16,7 @@
 
 #include "nemesis/inject/disk/unsynced_writes.h"
 #include "nemesis/plan/loss.h"
+#include "os/descriptor.h"
 
 namespace ordeal::nemesis {
 
@@ -41,6 +42,7 @@ class UnsyncedNames {
   void all_synced(Mark mark);
   void forget();
 
+  bool has_change_in(const Inode& directory) const;
   std::size_t size() const { return names_.size(); }
   Loss undo_last(Clock::time_point failed);  // the age of the loss is counted up to `failed`
 
@@ -53,7 +55,11 @@ class UnsyncedNames {
     std::filesystem::path kept{};          // what was removed or replaced, in the stash; empty: nothing
     Inode directory{};                     // of `path`, even if the directory was renamed since
     Inode former_directory{};              // of `from`
+    std::filesystem::perms mode{};         // of a removed or replaced directory
+    std::vector<os::Descriptor> held{};    // the two directories of a move, so that no other gets their inodes
     Clock::time_point time = Clock::now();
+
+    bool is_in(const Inode& inode) const { return directory == inode || former_directory == inode; }
   };
 
   Loss loss_of(const Name& name, Clock::time_point failed) const;
