@@ -136,8 +136,15 @@ TEST_F(DeterministicMode, ShrinksAnOutageToStepsThatACorrectBuildPasses) {
   const std::string broken = "--binary=" + raftd.string() + "-mutant-transfer-drop";
   ASSERT_EQ(ordeal({"scenario", "failed-hand-over-ends", broken, "--deterministic", "--run-dir=run"}).exit_code, 1);
   const Finished shrunk = ordeal({"shrink", "run", "--control", raftd});
-  EXPECT_TRUE(has_parts(shrunk.out, {"3 (originally 9)", "passed on", "shrink run --regression --control="}))
+  EXPECT_TRUE(has_parts(shrunk.out, {"(originally 9)", "passed on", "shrink run --regression --control="}))
       << shrunk.err;
+  // Whether the outage needs the write after the transfer depends on the interleaving, which differs between builds.
+  const std::string scenario = stored("shrunk-scenario.yaml");
+  const std::string needed =
+      "  - await: {leader: L, followers: [F, G]}\n  - kill: F\n  - transfer: {from: L, to: F, expect: failed}\n";
+  EXPECT_TRUE(scenario.ends_with("steps:\n" + needed) ||
+              scenario.ends_with("steps:\n" + needed + "  - invoke: {at: L, write: 2}\n"))
+      << scenario;
   EXPECT_EQ(ordeal({"scenario", "run/shrunk-scenario.yaml", "--deterministic"}).exit_code, 0);
 }
 
