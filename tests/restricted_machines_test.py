@@ -90,6 +90,7 @@ class Container(Restricted):
 
     def test_without_a_listener_and_ptrace_the_quickstart_still_gives_a_verdict(self):
         self.denied = LOCKED_DOWN
+        self.environment = {**self.environment, "LSAN_OPTIONS": "detect_leaks=0"}  # LeakSanitizer needs ptrace
         self.assertLessEqual({"kill", "pause"}, self.quickstart("Missing .*partitions, packet faults, clock faults"))
         self.expect(255, "run", self.plan(2, "partition"), RAFTD, says="partitions are unavailable")
 
