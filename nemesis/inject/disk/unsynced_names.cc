@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <map>
 #include <set>
 #include <stdexcept>
 
@@ -40,9 +41,11 @@ bool rename_has_effect(const fs::path& from, const fs::path& to, bool exchange) 
   return S_ISDIR(destination.st_mode) ? S_ISDIR(source.st_mode) && fs::is_empty(to, ignored) : !S_ISDIR(source.st_mode);
 }
 
-using PathSet = std::set<std::string, std::less<>>;
+// The paths of durable changes, each with what the last of them has left there.
+enum class Left : std::uint8_t { unknown, nothing };
+using DurablePaths = std::map<std::string, Left, std::less<>>;
 
-bool is_within_any(std::string_view path, const PathSet& paths) {
+bool is_within_any(std::string_view path, const DurablePaths& paths) {
   for (; path.find('/') != std::string_view::npos; path = path.substr(0, path.rfind('/'))) {
     if (paths.contains(path)) return true;
   }
@@ -50,12 +53,12 @@ bool is_within_any(std::string_view path, const PathSet& paths) {
 }
 
 // Removes the paths below `directory`, and returns them with `replacement` in its place.
-PathSet extract_below(PathSet& paths, const fs::path& directory, const fs::path& replacement = {}) {
+DurablePaths extract_below(DurablePaths& paths, const fs::path& directory, const fs::path& replacement = {}) {
   const std::string prefix = directory.native() + '/';
-  PathSet extracted;
-  for (auto path = paths.lower_bound(prefix); path != paths.end() && path->starts_with(prefix);
+  DurablePaths extracted;
+  for (auto path = paths.lower_bound(prefix); path != paths.end() && path->first.starts_with(prefix);
        path = paths.erase(path))
-    extracted.insert(replacement / path->substr(prefix.size()));
+    extracted.emplace(replacement / path->first.substr(prefix.size()), path->second);
   return extracted;
 }
 
@@ -140,8 +143,11 @@ bool UnsyncedNames::has_change_in(const Inode& directory) const {
 //   unlink cur/f, rmdir cur, rename new to cur, sync the parent
 //
 // One pass from the newest change to the oldest collects those paths, as they were spelled at the time of each change.
+// A path that the durable changes have taken and freed again is dropped. Here, the first rename can still be undone:
+//
+//   rename tmp/f to db/f, create tmp/f, rename tmp/f to meta/f, sync meta
 void UnsyncedNames::synced(const Inode& directory, Mark mark) {
-  PathSet durable_paths;
+  DurablePaths durable_paths;
   std::set<Mark> durable;
   for (std::size_t index = names_.size(); index-- > 0;) {
     const Name& name = names_[index];
@@ -151,12 +157,17 @@ void UnsyncedNames::synced(const Inode& directory, Mark mark) {
         is_within_any(name.from.native(), durable_paths)) {
       release(name);
       durable.insert(name.reported);
-      durable_paths.insert(name.path.native());
-      if (!name.from.empty()) durable_paths.insert(name.from.native());
+      if (!name.from.empty())
+        durable_paths.emplace(name.from, name.change == Change::exchange ? Left::unknown : Left::nothing);
+      const auto path = durable_paths.emplace(name.path, Left::unknown).first;
+      if (path->second == Left::nothing && name.takes_free_path()) {
+        durable_paths.erase(path);
+        extract_below(durable_paths, name.path);
+      }
     } else if (name.change == Change::create) {
       extract_below(durable_paths, name.path);  // an earlier directory with this path is another one
     } else if (!name.from.empty()) {
-      PathSet moved = extract_below(durable_paths, name.path, name.from);
+      DurablePaths moved = extract_below(durable_paths, name.path, name.from);
       if (name.change == Change::exchange) moved.merge(extract_below(durable_paths, name.from, name.path));
       durable_paths.merge(moved);
     }

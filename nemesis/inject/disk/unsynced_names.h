@@ -2,7 +2,7 @@
 // a time.
 //
 // A change is durable once its directory is synced; for a move, either directory suffices. A durable change includes
-// the earlier changes at or below its paths.
+// the earlier changes at or below its paths, but not those of a file that had left a temporary path before its reuse.
 
 #pragma once
 
@@ -60,6 +60,7 @@ class UnsyncedNames {
     Clock::time_point time = Clock::now();
 
     bool is_in(const Inode& inode) const { return directory == inode || former_directory == inode; }
+    bool takes_free_path() const { return change == Change::create || (change == Change::rename && kept.empty()); }
   };
 
   Loss loss_of(const Name& name, Clock::time_point failed) const;

@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
-#include <algorithm>
 #include <cstdio>
 #include <map>
+#include <optional>
 #include <random>
 #include <set>
 #include <sstream>
@@ -60,9 +60,7 @@ class NameExperiment {
   Tree expected() const {
     Entries durable;
     for (const Change& change : changes_) {
-      const auto changes_later = [&](const Entry& entry) { return durable.contains(entry); };
-      if (change.is_durable || std::ranges::any_of(change.traversed, changes_later))
-        durable.insert(change.entries.begin(), change.entries.end());
+      if (change.is_durable) durable.insert(change.entries.begin(), change.entries.end());
     }
     return list(durable, inode(""), "");
   }
@@ -74,6 +72,7 @@ class NameExperiment {
   struct Change {
     Entries entries;
     std::set<Entry> traversed;
+    std::optional<Entry> added;  // which did not exist before
     bool is_durable = false;
   };
 
@@ -83,8 +82,9 @@ class NameExperiment {
   }
   Entry entry_of(const fs::path& path) const { return {inode(path.parent_path()), path.filename()}; }
 
-  void record(std::initializer_list<fs::path> paths) {
+  void record(std::initializer_list<fs::path> paths, bool adds_first) {
     Change change;
+    if (adds_first) change.added = entry_of(*paths.begin());
     for (fs::path path : paths) {
       change.entries[entry_of(path)] = inode(path);
       for (; !path.empty(); path = path.parent_path()) change.traversed.insert(entry_of(path));
@@ -98,27 +98,37 @@ class NameExperiment {
     if (is_directory ? mkdir((root_ / path).c_str(), 0700) != 0 : !(std::ofstream(root_ / path) << path)) return;
     open_files_.push_back(os::open_file(root_ / path, O_RDONLY));
     labels_[inode(path)] = is_directory ? "/" : "=" + path;
-    record({path});
+    record({path}, /*adds_first=*/true);
   }
 
   void remove(const std::string& path) {
     names_.before_remove(next_++, root_ / path);
-    if (std::remove((root_ / path).c_str()) == 0) record({path});
+    if (std::remove((root_ / path).c_str()) == 0) record({path}, /*adds_first=*/false);
   }
 
   void rename(const std::string& from, const std::string& to, bool exchange) {
     names_.before_rename(next_++, root_ / from, root_ / to, exchange);
+    const bool is_free = inode(to) == Inode();
     const int result =
         renameat2(AT_FDCWD, (root_ / from).c_str(), AT_FDCWD, (root_ / to).c_str(), exchange ? RENAME_EXCHANGE : 0);
-    if (result == 0 && from != to) record({from, to});
+    if (result == 0 && from != to) record({to, from}, is_free);
   }
 
   void sync(const std::string& path) {
     if (!fs::is_directory(root_ / path)) return;
     const Inode directory = inode(path);
     names_.synced(directory, next_);
+    std::map<Entry, std::vector<Change*>> writers;  // the changes that this sync makes durable, the newest first
     for (Change& change : changes_) {
+      if (change.is_durable) continue;
       for (const auto& [entry, child] : change.entries) change.is_durable |= entry.first == directory;
+      for (const Entry& entry : change.traversed) change.is_durable |= writers.contains(entry);
+      if (!change.is_durable) continue;
+      for (const auto& [entry, child] : change.entries) writers[entry].push_back(&change);
+      if (!change.added || writers[*change.added].front()->entries.at(*change.added) != Inode()) continue;
+      // The entry was added and removed again, so the disk never sees it.
+      for (Change* writer : writers[*change.added]) writer->entries.erase(*change.added);
+      writers.erase(*change.added);
     }
   }
 
@@ -165,6 +175,14 @@ TEST(UnsyncedNames, APowerFailureLeavesExactlyTheDurableChanges) {
        "mkdir a mkdir a/old create a/old/f mkdir a/new create a/new/f",
        "remove a/old/f rename a b rename b/new b/old sync b",
        {"a/", "a/old/", "a/old/f=a/new/f"}},
+      {"a synced move does not cover an earlier move from the same temporary path",
+       "mkdir tmp mkdir a mkdir b",
+       "create tmp/f rename tmp/f a/f create tmp/f rename tmp/f b/f sync b",
+       {"tmp/", "a/", "b/", "b/f=tmp/f"}},
+      {"a path that stays in use makes the earlier move from it durable",
+       "mkdir tmp mkdir a mkdir b create tmp/f create b/f",
+       "rename tmp/f a/f rename b/f tmp/f sync b",
+       {"tmp/", "tmp/f=b/f", "a/", "a/f=tmp/f", "b/"}},
   };
   for (const auto& [rule, durable, calls, tree] : table) {
     NameExperiment experiment;
