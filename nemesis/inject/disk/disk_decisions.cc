@@ -261,13 +261,22 @@ CallOutcome NodeDisk::State::decide_sync_all(pid_t thread, const seccomp_data& c
 CallOutcome NodeDisk::State::decide_sync_mapping(pid_t thread, const seccomp_data& call) {
   const auto parts = mapped_parts(thread, call);
   if (!parts) {
-    note_trouble("an msync of a file without a name counted as a sync of all files");
+    note_trouble("an msync of an unknown file counted as a sync of all files");
     log.all_synced(log.mark());
     return {};
   }
   std::vector<DiskStep> steps;
   for (const MappedPart& part : *parts) {
-    std::optional<DiskStep> step = sync_of(part.path, UndoLog::Sync::data);
+    std::string path = part.path;
+    if (!part.has_name) {
+      // The device is not compared, because btrfs and overlayfs report another one for a mapping than for its file.
+      if (const auto inode = log.tracked_with_number(part.inode)) {
+        path = fmt::format("/proc/self/fd/{}", log.descriptor(*inode));
+      } else if (is_within(path, log.folder())) {
+        log.synced({0, part.inode}, log.mark(), UndoLog::Sync::data);  // it may write the journal
+      }
+    }
+    std::optional<DiskStep> step = sync_of(path, UndoLog::Sync::data);
     if (!step) continue;
     step->kind = DiskStep::Kind::part;
     step->offset = part.offset;

@@ -17,6 +17,7 @@ namespace ordeal::nemesis {
 std::optional<std::vector<MappedPart>> mapped_parts(pid_t thread, const seccomp_data& call) {
   const std::uint64_t from = call.args[0], to = page_end(from + call.args[1]);
   std::ifstream maps(fmt::format("/proc/{}/maps", thread));
+  if (maps.peek() == std::ifstream::traits_type::eof()) return std::nullopt;
   std::vector<MappedPart> parts;
   for (std::string line; std::getline(maps, line);) {
     unsigned long begin = 0, end = 0, offset = 0, inode = 0;
@@ -24,15 +25,15 @@ std::optional<std::vector<MappedPart>> mapped_parts(pid_t thread, const seccomp_
     if (std::sscanf(line.c_str(), "%lx-%lx %*s %lx %*s %lu %n", &begin, &end, &offset, &inode, &path) < 4)
       return std::nullopt;
     if (end <= from || begin >= to || inode == 0) continue;
-    MappedPart part{.path = line.substr(static_cast<std::size_t>(path))};
-    struct stat status{};  // the file has no name, or the kernel writes its name differently
-    if (stat(part.path.c_str(), &status) != 0 || status.st_ino != inode) return std::nullopt;
+    MappedPart part{.path = line.substr(static_cast<std::size_t>(path)), .inode = inode};
+    struct stat status{};
+    part.has_name = stat(part.path.c_str(), &status) == 0;
+    if (part.has_name && status.st_ino != inode) return std::nullopt;
     const std::uint64_t first = std::max<std::uint64_t>(begin, from);
     part.offset = offset + (first - begin);
     part.length = std::min<std::uint64_t>(end, to) - first;
     parts.push_back(std::move(part));
   }
-  if (parts.empty()) return std::nullopt;
   return parts;
 }
 

@@ -13,7 +13,9 @@
 namespace ordeal::nemesis {
 
 struct MappedPart {
-  std::filesystem::path path;
+  std::filesystem::path path;  // with " (deleted)" at its end if the file has lost that name
+  ino_t inode = 0;
+  bool has_name = false;
   std::uint64_t offset = 0, length = 0;
 };
 

@@ -79,6 +79,14 @@ TEST_F(PageCacheTest, AWriteThroughAMappingSurvivesOnlyIfItWasSynced) {
       {"into a new hole", "o0", [](File f) { f.page(0), f.resize(1), f.resize(2), f.sync(), f.store(1, 'x'); }},
       {"synced after growth", "oon",
        [](File f) { f.page(0), f.resize(3), f.store(2, 'n'), msync(f.page(2), 1, MS_SYNC); }},
+      {"msync of memory without a file", "oo",
+       [](File f) {
+         f.store(0, 'x');
+         for (const int sharing : {MAP_SHARED, MAP_PRIVATE})
+           msync(mmap(nullptr, 1, PROT_WRITE, sharing | MAP_ANONYMOUS, -1, 0), 1, MS_SYNC);
+       }},
+      {"msync after an unsynced deletion", "on",
+       [](File f) { f.store(0, 'x'), f.store(1, 'n'), unlink("paged"), msync(f.page(1), 1, MS_SYNC); }},
       {"among many files", "oo", [](File f) {
          f.store(0, 'x');
          for (int i = 0; i < 40; ++i) put(make(std::to_string(i).c_str(), O_DSYNC), "x");

@@ -60,6 +60,11 @@ void UndoLog::make_room() {
   if (std::ranges::count_if(files_, is_idle) >= most_idle_files) std::erase_if(files_, is_idle);
 }
 
+std::optional<UndoLog::Inode> UndoLog::tracked_with_number(ino_t number) const {
+  const auto found = std::ranges::find(files_, number, [](const auto& entry) { return entry.first.second; });
+  return found == files_.end() ? std::nullopt : std::optional(found->first);
+}
+
 int UndoLog::descriptor(const Inode& inode) const {
   return files_.at(inode).descriptor.get();
 }

@@ -62,6 +62,7 @@ class UndoLog {
 
   // A file is tracked from its first write on. Our own descriptor keeps its inode from being reused.
   bool tracks(const Inode& inode) const { return files_.contains(inode); }
+  std::optional<Inode> tracked_with_number(ino_t number) const;
   // Takes ownership of the descriptor, which must be open for reading and writing.
   void track(const Inode& inode, int descriptor);
   int descriptor(const Inode& inode) const;         // only for a tracked file; remains ours
