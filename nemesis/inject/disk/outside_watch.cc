@@ -36,7 +36,10 @@ OutsideWatch::OutsideWatch(std::string node, const std::filesystem::path& data, 
 
 bool OutsideWatch::begin_life() {
   const std::lock_guard lock(mutex_);
-  for (auto& [identity, file] : written_) file.before_restart = file.last = std::min(file.last, Clock::now());
+  for (auto& [identity, file] : written_) {
+    file.before_restart = file.last = std::min(file.last, Clock::now());
+    file.unsynced_at_restart = file.unsynced_as;
+  }
   reported_.erase(OutsideFile::Use::read_back);
   return !written_.empty();
 }
@@ -141,7 +144,7 @@ void OutsideWatch::observe_read(const std::string& link) {
   const auto last_write = std::exchange(file.before_restart, std::nullopt);
   if (!last_write) return;
   const std::string path = link_target(link).value_or("");
-  if (const auto name = is_within(path, data_) ? file.unsynced_as : name_if_outside(path))
+  if (const auto name = is_within(path, data_) ? file.unsynced_at_restart : name_if_outside(path))
     report_once({node_, *name, OutsideFile::Use::read_back, Clock::now() - *last_write});
 }
 

@@ -46,6 +46,7 @@ class OutsideWatch {
     Clock::time_point last{};                           // max(): it is mapped, so at any time
     std::optional<Clock::time_point> before_restart{};  // nullopt: it holds nothing of an earlier life
     std::optional<std::string> unsynced_as{};           // its name when it was written; nullopt: it is synced
+    std::optional<std::string> unsynced_at_restart{};   // the same, at the beginning of this life
   };
 
   static std::optional<Status> status_of(const std::string& path, int flags = 0);

@@ -45,7 +45,7 @@ TEST_F(OutsideWatchTest, AFileThatIsMovedIntoTheDataDirectoryCountsAsOutsideUnti
   live(
       "for f in before after never; do echo x >$f; done; echo x | dd of=direct oflag=dsync;"
       "sync before; mv before after never direct data; sync data/after");
-  live("for f in data/*; do read x <$f; done");
+  live("sync data/never; for f in data/*; do read x <$f; done");  // a sync after the restart is too late
   EXPECT_THAT(paths(OutsideFile::Use::read_back), ::testing::ElementsAre("never"));
 }
 
