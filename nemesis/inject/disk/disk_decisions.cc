@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <limits>
 #include <system_error>
 
 #include "nemesis/inject/disk/call_memory.h"
@@ -14,6 +15,7 @@
 #include "nemesis/inject/disk/mapped_parts.h"
 #include "nemesis/inject/disk/node_call.h"
 #include "nemesis/inject/disk/node_disk_state.h"
+#include "nemesis/inject/disk/pages.h"
 #include "os/open_file_limit.h"
 
 namespace ordeal::nemesis {
@@ -82,13 +84,13 @@ CallOutcome NodeDisk::State::refuse(const seccomp_data& call) {
   return {.error = refused.error};
 }
 
-// Makes the log track a file within the folder. `path` may lie in /proc/.../fd.
-std::optional<UndoLog::Inode> NodeDisk::State::track(const std::string& path) {
+// Makes the log track a file within the folder, or within `moved_in` if that is given. `path` may lie in /proc/.../fd.
+std::optional<UndoLog::Inode> NodeDisk::State::track(const std::string& path, const fs::path& moved_in) {
   struct stat status{};
   if (stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
   const UndoLog::Inode inode{status.st_dev, status.st_ino};
   if (log.tracks(inode)) return inode;
-  const std::optional<std::string> real = real_path_within(path, log.folder());
+  const std::optional<std::string> real = real_path_within(path, moved_in.empty() ? log.folder() : moved_in);
   if (!real) return std::nullopt;
   os::Descriptor file = os::open_file(path, O_RDWR | O_NONBLOCK);
   const int error = errno;
@@ -164,20 +166,23 @@ CallOutcome NodeDisk::State::decide_open(pid_t thread, const seccomp_data& call)
 }
 
 CallOutcome NodeDisk::State::decide_name(pid_t thread, const seccomp_data& call) {
-  const auto paths = paths_of(thread, call);
+  auto paths = paths_of(thread, call);
   if (!paths) return {};
-  if (!is_within(paths->path, log.folder())) {
-    if (is_within(paths->from, log.folder())) log.before_move_out();
-    return {};
-  }
+  if (paths->exchange && !is_within(paths->path, log.folder())) std::swap(paths->from, paths->path);
   std::error_code ignored;
   const auto exists = [&] { return fs::exists(fs::symlink_status(paths->path, ignored)); };
+  if (!is_within(paths->path, log.folder())) {
+    if (is_within(paths->from, log.folder()) && (paths->replaces || !exists()))
+      log.before_move_out(paths->from, paths->path);
+    return {};
+  }
   switch (kind_of(call)) {
     case CallKind::rename:
       if (const int error = error_for(DiskCall::rename)) return {.error = error};
       if (paths->leaves_whiteout) return {.error = EINVAL};  // as on a file system without whiteouts
       if (!paths->replaces && exists()) return {};           // the call will fail
       log.before_rename(paths->from, paths->path, paths->exchange);
+      if (!is_within(paths->from, log.folder())) note_mappings_within(thread, paths->from);
       break;
     case CallKind::remove:
       if (const int error = error_for(DiskCall::unlink)) return {.error = error};
@@ -259,7 +264,7 @@ CallOutcome NodeDisk::State::decide_sync_all(pid_t thread, const seccomp_data& c
 // If it is unknown to which file a mapping belongs, everything counts as synced. Then a power failure loses too little,
 // but no target is blamed wrongly.
 CallOutcome NodeDisk::State::decide_sync_mapping(pid_t thread, const seccomp_data& call) {
-  const auto parts = mapped_parts(thread, call);
+  const auto parts = mapped_parts(thread, call.args[0], page_end(call.args[0] + call.args[1]));
   if (!parts) {
     note_trouble("an msync of an unknown file counted as a sync of all files");
     log.all_synced(log.mark());
@@ -291,6 +296,16 @@ CallOutcome NodeDisk::State::decide_sync_mapping(pid_t thread, const seccomp_dat
 void NodeDisk::State::note_mapping(pid_t thread, const seccomp_data& call) {
   if ((call.args[3] & MAP_ANONYMOUS) != 0) return;
   if (const auto inode = track(proc_descriptor(thread, descriptor_of(call)))) log.before_mapping(*inode);
+}
+
+// A mapping that was made outside the folder still writes to its file after a move in.
+void NodeDisk::State::note_mappings_within(pid_t thread, const fs::path& moved_in) {
+  const auto parts = mapped_parts(thread, 0, std::numeric_limits<std::uint64_t>::max());
+  if (!parts) return;
+  for (const MappedPart& part : *parts) {
+    if (!part.is_writable || !is_within(part.path, moved_in)) continue;
+    if (const auto inode = track(part.path, moved_in)) log.before_mapping(*inode);
+  }
 }
 
 // The syncs are done before the call is let through, so that they are over before the node can learn of it. No errors

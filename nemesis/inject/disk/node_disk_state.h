@@ -43,8 +43,9 @@ struct NodeDisk::State {
   CallOutcome refuse(const seccomp_data& call);
   void note_outside_sync(const std::string& path);
   void note_mapping(pid_t thread, const seccomp_data& call);
+  void note_mappings_within(pid_t thread, const std::filesystem::path& moved_in);
   void drop_if_repeated(pid_t thread, int descriptor, const UndoLog::Inode& inode);
-  std::optional<UndoLog::Inode> track(const std::string& path);
+  std::optional<UndoLog::Inode> track(const std::string& path, const std::filesystem::path& moved_in = {});
   std::optional<DiskStep> sync_of(const std::string& path, UndoLog::Sync sync);
   CallOutcome let_through_after(std::vector<DiskStep> steps);
 

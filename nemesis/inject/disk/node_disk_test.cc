@@ -179,6 +179,31 @@ TEST_F(NodeDiskTest, TheLimitOfOpenFilesIsRaised) {
   EXPECT_GT(sysconf(_SC_OPEN_MAX), 100);
 }
 
+TEST_F(NodeDiskTest, AnExchangeWithAnOutsideDirectoryDoesNotDependOnTheOrderOfItsPaths) {
+  const struct {
+    const char *rule, *contents;
+    void (*afterwards)();
+  } table[] = {{"an unsynced exchange is undone", "", [] {}},
+               {"a synced exchange stays", "a=new", sync_folder},
+               {"it stays whole if the former directory is gone", "a=new", [] { rename("new", "gone"); }}};
+  for (const auto& row : table) {
+    for (const auto& paths : {std::pair("data", "new"), std::pair("new", "data")}) {
+      begin_anew();
+      for (const char* outside : {"new", "gone"}) fs::remove_all(root_ / outside);
+      fs::create_directory(root_ / "new");
+      std::ofstream(root_ / "new/a") << "new";
+      start([&] {
+        make("a");
+        if (chdir("..") != 0) _exit(90);
+        renameat2(AT_FDCWD, paths.first, AT_FDCWD, paths.second, RENAME_EXCHANGE);
+        row.afterwards();
+      });
+      power_failure();
+      EXPECT_EQ(contents(), row.contents) << row.rule << "; " << paths.first << " first";
+    }
+  }
+}
+
 TEST_F(NodeDiskTest, ChangesAtTheBoundaryOfTheDataDirectoryFollowTheSameRules) {
   const struct {
     const char *rule, *script, *contents;
@@ -189,6 +214,10 @@ TEST_F(NodeDiskTest, ChangesAtTheBoundaryOfTheDataDirectoryFollowTheSameRules) {
       {"without a sync, the former one returns", "mkdir new; :>new/a; mv -T new data", ""},
       {"the source directory makes a move durable", "mkdir s; :>s/a; mv s/a data; sync s", "a="},
       {"a file does not stay for lack of its source directory", "mkdir s; :>s/a; mv s/a data; rmdir s", ""},
+      {"a move in is undone although its source exists again", ":>a; mv a data; :>a", ""},
+      {"a move out makes the changes below it durable",
+       ":>data/a; sync data; mkdir data/s; printf new >data/s/a; sync data/s/a; mv data/s/a data; mv data/s .",
+       "a=new"},
       {"an unrelated directory makes nothing durable", "mkdir s; :>data/a; sync s", "", true},
       {"a move out does not overtake the journal", ":>data/old; sync data; :>data/new; mv data/old .", "new=", true},
   };

@@ -87,6 +87,15 @@ TEST_F(PageCacheTest, AWriteThroughAMappingSurvivesOnlyIfItWasSynced) {
        }},
       {"msync after an unsynced deletion", "on",
        [](File f) { f.store(0, 'x'), f.store(1, 'n'), unlink("paged"), msync(f.page(1), 1, MS_SYNC); }},
+      {"msync of a private mapping", "oo",
+       [](File f) { f.write(0, 'x'), msync(mmap(nullptr, 1, PROT_WRITE, MAP_PRIVATE, f.descriptor, 0), 1, MS_SYNC); }},
+      {"mapped before a move in", "no",
+       [](File f) {
+         rename("paged", "../paged");
+         char* const first = f.page(0);
+         rename("../paged", "paged"), sync_folder();
+         first[0] = 'n', first[page_bytes()] = 'x', msync(first, 1, MS_SYNC);
+       }},
       {"among many files", "oo", [](File f) {
          f.store(0, 'x');
          for (int i = 0; i < 40; ++i) put(make(std::to_string(i).c_str(), O_DSYNC), "x");

@@ -198,8 +198,9 @@ void UndoLog::names_synced(const Inode& folder, Mark mark) {
   names_.synced(folder, mark);
 }
 
-void UndoLog::before_move_out() {
+void UndoLog::before_move_out(const fs::path& from, const fs::path& to) {
   if (journaled_) names_.all_synced(next_);
+  names_.before_move_out(next_++, from, to);
 }
 
 void UndoLog::before_outside_sync(const Inode& directory) {

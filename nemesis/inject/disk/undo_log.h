@@ -81,7 +81,8 @@ class UndoLog {
   void before_rename(const std::filesystem::path& from, const std::filesystem::path& to, bool exchange) {
     names_.before_rename(next_++, from, to, exchange);
   }
-  void before_move_out();  // such a move is never undone, since the file is not watched afterwards
+  // Such a move is never undone, since the file is not watched afterwards.
+  void before_move_out(const std::filesystem::path& from, const std::filesystem::path& to);
   void before_outside_sync(const Inode& directory);
 
   Mark mark() const { return next_; }

@@ -29,6 +29,12 @@ UnsyncedNames::Inode parent_inode_of(const std::string& path) {
                                             : UnsyncedNames::Inode{};
 }
 
+UnsyncedNames::Inode inode_of(const fs::path& path) {
+  struct stat status{};
+  return lstat(path.c_str(), &status) == 0 ? UnsyncedNames::Inode{status.st_dev, status.st_ino}
+                                           : UnsyncedNames::Inode{};
+}
+
 // The result of a call is not seen, so it is predicted from the rules of rename(2).
 bool rename_has_effect(const fs::path& from, const fs::path& to, bool exchange) {
   struct stat source{}, destination{};
@@ -93,6 +99,12 @@ void UnsyncedNames::release(const Name& name) {
   if (!name.kept.empty()) unlink(name.kept.c_str());
 }
 
+void UnsyncedNames::Name::hold(const fs::path& held_directory) {
+  os::Descriptor opened = os::open_file(held_directory, O_PATH);
+  // Unsynced files need the descriptors more.
+  if (os::is_within_open_file_limit(opened.get(), 0.125)) held.push_back(std::move(opened));
+}
+
 void UnsyncedNames::before_create(Mark reported, const fs::path& path) {
   const Inode directory = parent_inode_of(path);
   if (directory == Inode{}) return;  // the call will fail
@@ -110,6 +122,7 @@ void UnsyncedNames::before_remove(Mark reported, const fs::path& path) {
                     .kept = directory ? fs::path() : keep(path),
                     .directory = parent_inode_of(path),
                     .mode = static_cast<fs::perms>(status.st_mode) & fs::perms::mask});
+  if (directory) names_.back().hold(path);
 }
 
 void UnsyncedNames::before_rename(Mark reported, const fs::path& from, const fs::path& to, bool exchange) {
@@ -124,13 +137,27 @@ void UnsyncedNames::before_rename(Mark reported, const fs::path& from, const fs:
                     .kept = exchange ? fs::path() : keep(to),
                     .directory = parent_inode_of(to),
                     .former_directory = parent_inode_of(from),
+                    .moved = inode_of(from),
                     .mode = replaced.permissions()});
+  if (change == Change::replace_directory) names_.back().hold(to);
   if (from.parent_path() == to.parent_path()) return;
-  for (const fs::path& path : {from, to}) {
-    os::Descriptor parent = os::open_file(path.parent_path(), O_PATH);
-    // Unsynced files need the descriptors more.
-    if (os::is_within_open_file_limit(parent.get(), 0.125)) names_.back().held.push_back(std::move(parent));
-  }
+  for (const fs::path& path : {from, to}) names_.back().hold(path.parent_path());
+}
+
+void UnsyncedNames::before_move_out(Mark reported, const fs::path& from, const fs::path& to) {
+  if (rename_has_effect(from, to, /*exchange=*/false))
+    add_durable({.reported = reported, .change = Change::rename, .path = to, .from = from});
+}
+
+void UnsyncedNames::add_durable(Name name) {
+  const Mark reported = name.reported;
+  names_.push_back(std::move(name));
+  make_durable([&](const Name& other) { return other.reported == reported; });
+}
+
+void UnsyncedNames::synced(const Inode& directory, Mark mark) {
+  // A rename is atomic, so undoing it after a sync of its former directory would bring back a durably removed name.
+  make_durable([&](const Name& name) { return name.reported < mark && name.is_in(directory); });
 }
 
 bool UnsyncedNames::has_change_in(const Inode& directory) const {
@@ -146,14 +173,12 @@ bool UnsyncedNames::has_change_in(const Inode& directory) const {
 // A path that the durable changes have taken and freed again is dropped. Here, the first rename can still be undone:
 //
 //   rename tmp/f to db/f, create tmp/f, rename tmp/f to meta/f, sync meta
-void UnsyncedNames::synced(const Inode& directory, Mark mark) {
+void UnsyncedNames::make_durable(const std::function<bool(const Name&)>& is_synced) {
   DurablePaths durable_paths;
   std::set<Mark> durable;
   for (std::size_t index = names_.size(); index-- > 0;) {
     const Name& name = names_[index];
-    // A rename is atomic, so undoing it after a sync of its former directory would bring back a durably removed name.
-    const bool is_synced = name.reported < mark && name.is_in(directory);
-    if (is_synced || is_within_any(name.path.native(), durable_paths) ||
+    if (is_synced(name) || is_within_any(name.path.native(), durable_paths) ||
         is_within_any(name.from.native(), durable_paths)) {
       release(name);
       durable.insert(name.reported);
@@ -236,13 +261,15 @@ void UnsyncedNames::undo(const Name& name) {
       restore_directory();
       break;
     case Change::exchange:
-      renameat2(AT_FDCWD, name.path.c_str(), AT_FDCWD, name.from.c_str(), RENAME_EXCHANGE);
+      // An exchange stays if its outside path is gone. Undoing earlier changes would then damage the new contents.
+      if (renameat2(AT_FDCWD, name.path.c_str(), AT_FDCWD, name.from.c_str(), RENAME_EXCHANGE) != 0)
+        add_durable({.reported = name.reported, .change = name.change, .path = name.path, .from = name.from});
       break;
     case Change::rename:
     case Change::replace_directory:
-      // If the rename did not happen, `from` is still there.
-      if (!fs::exists(fs::symlink_status(name.from, ignored)) && rename(name.path.c_str(), name.from.c_str()) != 0 &&
-          !is_within(name.from, root_))
+      // If the rename did not happen, `from` is still there. An outside `from` may also have been created again.
+      if ((inode_of(name.from) == Inode{} || inode_of(name.path) == name.moved) &&
+          rename(name.path.c_str(), name.from.c_str()) != 0 && !is_within(name.from, root_))
         fs::remove_all(name.path, ignored);  // the removal of an outside directory is not undone
       if (!name.kept.empty()) rename(name.kept.c_str(), name.path.c_str());
       if (name.change == Change::replace_directory) restore_directory();

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -36,6 +37,7 @@ class UnsyncedNames {
   void before_create(Mark reported, const std::filesystem::path& path);  // of a file, directory or link
   void before_remove(Mark reported, const std::filesystem::path& path);
   void before_rename(Mark reported, const std::filesystem::path& from, const std::filesystem::path& to, bool exchange);
+  void before_move_out(Mark reported, const std::filesystem::path& from, const std::filesystem::path& to);  // durable
 
   // A sync covers the changes that were reported before the mark.
   void synced(const Inode& directory, Mark mark);
@@ -55,14 +57,18 @@ class UnsyncedNames {
     std::filesystem::path kept{};          // what was removed or replaced, in the stash; empty: nothing
     Inode directory{};                     // of `path`, even if the directory was renamed since
     Inode former_directory{};              // of `from`
+    Inode moved{};                         // what was at `from`
     std::filesystem::perms mode{};         // of a removed or replaced directory
-    std::vector<os::Descriptor> held{};    // the two directories of a move, so that no other gets their inodes
+    std::vector<os::Descriptor> held{};    // directories that may be removed, so that no other gets their inodes
     Clock::time_point time = Clock::now();
 
+    void hold(const std::filesystem::path& held_directory);
     bool is_in(const Inode& inode) const { return directory == inode || former_directory == inode; }
     bool takes_free_path() const { return change == Change::create || (change == Change::rename && kept.empty()); }
   };
 
+  void make_durable(const std::function<bool(const Name&)>& is_synced);
+  void add_durable(Name name);
   Loss loss_of(const Name& name, Clock::time_point failed) const;
   std::filesystem::path keep(const std::filesystem::path& path);
   void release(const Name& name);
