@@ -185,7 +185,7 @@ TEST_F(NodeDiskTest, AnExchangeWithAnOutsideDirectoryDoesNotDependOnTheOrderOfIt
     void (*afterwards)();
   } table[] = {{"an unsynced exchange is undone", "", [] {}},
                {"a synced exchange stays", "a=new", sync_folder},
-               {"it stays whole if the former directory is gone", "a=new", [] { rename("new", "gone"); }}};
+               {"it is undone although the former directory is gone", "", [] { rename("new", "gone"); }}};
   for (const auto& row : table) {
     for (const auto& paths : {std::pair("data", "new"), std::pair("new", "data")}) {
       begin_anew();
@@ -204,6 +204,33 @@ TEST_F(NodeDiskTest, AnExchangeWithAnOutsideDirectoryDoesNotDependOnTheOrderOfIt
   }
 }
 
+TEST_F(NodeDiskTest, AnUndoneExchangeRestoresWhatItMovedOutOfTheDataDirectory) {
+  const struct {
+    const char *what, *exchanged, *afterwards;
+  } table[] = {{"a removed file", "d/e/f", "rm $0"},
+               {"a reused path", "d/e/f", "rm $0; printf partial >$0"},
+               {"a partly removed directory", "d", "rm $0/e/f"},
+               {"a directory that was created again", "d", "rm -r $0; mkdir $0"}};
+  for (const auto& row : table) {
+    begin_anew();
+    fs::remove_all(root_ / "new");
+    for (const char* top : {"data", "new"}) {
+      fs::create_directories(root_ / top / "d/e");
+      std::ofstream(root_ / top / "d/e/f") << top;
+    }
+    const std::string outside = root_ / "new" / row.exchanged;
+    spawn([&] {
+      if (renameat2(AT_FDCWD, outside.c_str(), AT_FDCWD, row.exchanged, RENAME_EXCHANGE) != 0) _exit(90);
+      execl("/bin/sh", "sh", "-ec", row.afterwards, outside.c_str(), nullptr);
+    });
+    int status = -1;
+    waitpid(std::exchange(child_, 0), &status, 0);
+    ASSERT_EQ(status, 0) << row.what;
+    disk_->lose(false, 0);
+    EXPECT_EQ(text("d/e/f"), "data") << row.what;
+  }
+}
+
 TEST_F(NodeDiskTest, ChangesAtTheBoundaryOfTheDataDirectoryFollowTheSameRules) {
   const struct {
     const char *rule, *script, *contents;
@@ -215,6 +242,8 @@ TEST_F(NodeDiskTest, ChangesAtTheBoundaryOfTheDataDirectoryFollowTheSameRules) {
       {"the source directory makes a move durable", "mkdir s; :>s/a; mv s/a data; sync s", "a="},
       {"a file does not stay for lack of its source directory", "mkdir s; :>s/a; mv s/a data; rmdir s", ""},
       {"a move in is undone although its source exists again", ":>a; mv a data; :>a", ""},
+      {"a later file from the same outside path does not cover a move in",
+       "mkdir s data/d; sync data; :>s/t; mv s/t data/a; :>s/t; mv s/t data/d/b; sync data/d", "d=(folder)"},
       {"a move out makes the changes below it durable",
        ":>data/a; sync data; mkdir data/s; printf new >data/s/a; sync data/s/a; mv data/s/a data; mv data/s .",
        "a=new"},

@@ -68,6 +68,13 @@ DurablePaths extract_below(DurablePaths& paths, const fs::path& directory, const
   return extracted;
 }
 
+void drop_if_freed(DurablePaths& paths, const fs::path& path) {
+  const auto found = paths.find(path.native());
+  if (found == paths.end() || found->second != Left::nothing) return;
+  paths.erase(found);
+  extract_below(paths, path);
+}
+
 }  // namespace
 
 UnsyncedNames::UnsyncedNames(fs::path root, fs::path stash) : root_(std::move(root)), stash_(std::move(stash)) {
@@ -95,8 +102,24 @@ fs::path UnsyncedNames::keep(const fs::path& path) {
   return {};  // another thread of the node has just removed it
 }
 
+// Also keeps a directory, as a copy whose files are hard links.
+fs::path UnsyncedNames::keep_tree(const fs::path& path) {
+  std::error_code ignored;
+  const fs::file_status status = fs::symlink_status(path, ignored);
+  if (!fs::is_directory(status)) return keep(path);
+  fs::path kept = stash_ / std::to_string(++stashed_);
+  fs::create_directories(kept);
+  for (const fs::path& child : fs::directory_iterator(path, ignored)) {
+    if (const fs::path kept_child = keep_tree(child); !kept_child.empty())
+      fs::rename(kept_child, kept / child.filename());
+  }
+  fs::permissions(kept, status.permissions() | fs::perms::owner_all);
+  return kept;
+}
+
 void UnsyncedNames::release(const Name& name) {
-  if (!name.kept.empty()) unlink(name.kept.c_str());
+  std::error_code ignored;
+  if (!name.kept.empty()) fs::remove_all(name.kept, ignored);
 }
 
 void UnsyncedNames::Name::hold(const fs::path& held_directory) {
@@ -130,28 +153,26 @@ void UnsyncedNames::before_rename(Mark reported, const fs::path& from, const fs:
   std::error_code ignored;
   const fs::file_status replaced = fs::symlink_status(to, ignored);
   const Change change = fs::is_directory(replaced) ? Change::replace_directory : Change::rename;
+  fs::path kept = exchange ? fs::path() : keep(to);
+  if (exchange && !is_within(from, root_)) kept = keep_tree(to);  // later changes outside are not recorded
   names_.push_back({.reported = reported,
                     .change = exchange ? Change::exchange : change,
                     .path = to,
                     .from = from,
-                    .kept = exchange ? fs::path() : keep(to),
+                    .kept = std::move(kept),
                     .directory = parent_inode_of(to),
                     .former_directory = parent_inode_of(from),
                     .moved = inode_of(from),
+                    .displaced = inode_of(to),
                     .mode = replaced.permissions()});
-  if (change == Change::replace_directory) names_.back().hold(to);
+  if (fs::is_directory(replaced)) names_.back().hold(to);
   if (from.parent_path() == to.parent_path()) return;
   for (const fs::path& path : {from, to}) names_.back().hold(path.parent_path());
 }
 
 void UnsyncedNames::before_move_out(Mark reported, const fs::path& from, const fs::path& to) {
-  if (rename_has_effect(from, to, /*exchange=*/false))
-    add_durable({.reported = reported, .change = Change::rename, .path = to, .from = from});
-}
-
-void UnsyncedNames::add_durable(Name name) {
-  const Mark reported = name.reported;
-  names_.push_back(std::move(name));
+  if (!rename_has_effect(from, to, /*exchange=*/false)) return;
+  names_.push_back({.reported = reported, .change = Change::rename, .path = to, .from = from});
   make_durable([&](const Name& other) { return other.reported == reported; });
 }
 
@@ -178,17 +199,17 @@ void UnsyncedNames::make_durable(const std::function<bool(const Name&)>& is_sync
   std::set<Mark> durable;
   for (std::size_t index = names_.size(); index-- > 0;) {
     const Name& name = names_[index];
+    // Creations outside are not recorded, but one must have followed a move in if its source was freed again.
+    if (!name.from.empty() && name.change != Change::exchange && !is_within(name.from, root_))
+      drop_if_freed(durable_paths, name.from);
     if (is_synced(name) || is_within_any(name.path.native(), durable_paths) ||
         is_within_any(name.from.native(), durable_paths)) {
       release(name);
       durable.insert(name.reported);
       if (!name.from.empty())
         durable_paths.emplace(name.from, name.change == Change::exchange ? Left::unknown : Left::nothing);
-      const auto path = durable_paths.emplace(name.path, Left::unknown).first;
-      if (path->second == Left::nothing && name.takes_free_path()) {
-        durable_paths.erase(path);
-        extract_below(durable_paths, name.path);
-      }
+      durable_paths.emplace(name.path, Left::unknown);
+      if (name.takes_free_path()) drop_if_freed(durable_paths, name.path);
     } else if (name.change == Change::create) {
       extract_below(durable_paths, name.path);  // an earlier directory with this path is another one
     } else if (!name.from.empty()) {
@@ -261,9 +282,14 @@ void UnsyncedNames::undo(const Name& name) {
       restore_directory();
       break;
     case Change::exchange:
-      // An exchange stays if its outside path is gone. Undoing earlier changes would then damage the new contents.
-      if (renameat2(AT_FDCWD, name.path.c_str(), AT_FDCWD, name.from.c_str(), RENAME_EXCHANGE) != 0)
-        add_durable({.reported = name.reported, .change = name.change, .path = name.path, .from = name.from});
+      if (inode_of(name.path) == name.displaced) break;
+      if (name.kept.empty()) {
+        renameat2(AT_FDCWD, name.path.c_str(), AT_FDCWD, name.from.c_str(), RENAME_EXCHANGE);
+        break;
+      }
+      fs::remove_all(name.from, ignored);
+      if (rename(name.path.c_str(), name.from.c_str()) != 0) fs::remove_all(name.path, ignored);
+      rename(name.kept.c_str(), name.path.c_str());
       break;
     case Change::rename:
     case Change::replace_directory:

@@ -54,10 +54,10 @@ class UnsyncedNames {
     Mark reported = 0;
     Change change = Change::create;
     std::filesystem::path path{}, from{};  // `from` is used only for a rename
-    std::filesystem::path kept{};          // what was removed or replaced, in the stash; empty: nothing
+    std::filesystem::path kept{};          // what was removed, replaced or exchanged outward, in the stash
     Inode directory{};                     // of `path`, even if the directory was renamed since
     Inode former_directory{};              // of `from`
-    Inode moved{};                         // what was at `from`
+    Inode moved{}, displaced{};            // what was at `from`, and at `path`
     std::filesystem::perms mode{};         // of a removed or replaced directory
     std::vector<os::Descriptor> held{};    // directories that may be removed, so that no other gets their inodes
     Clock::time_point time = Clock::now();
@@ -68,9 +68,9 @@ class UnsyncedNames {
   };
 
   void make_durable(const std::function<bool(const Name&)>& is_synced);
-  void add_durable(Name name);
   Loss loss_of(const Name& name, Clock::time_point failed) const;
   std::filesystem::path keep(const std::filesystem::path& path);
+  std::filesystem::path keep_tree(const std::filesystem::path& path);
   void release(const Name& name);
   void undo(const Name& name);
 
