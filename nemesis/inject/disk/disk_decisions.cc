@@ -7,7 +7,6 @@
 
 #include <cerrno>
 #include <cstring>
-#include <limits>
 #include <system_error>
 
 #include "nemesis/inject/disk/call_memory.h"
@@ -15,7 +14,6 @@
 #include "nemesis/inject/disk/mapped_parts.h"
 #include "nemesis/inject/disk/node_call.h"
 #include "nemesis/inject/disk/node_disk_state.h"
-#include "nemesis/inject/disk/pages.h"
 #include "os/open_file_limit.h"
 
 namespace ordeal::nemesis {
@@ -84,14 +82,15 @@ CallOutcome NodeDisk::State::refuse(const seccomp_data& call) {
   return {.error = refused.error};
 }
 
-// Makes the log track a file within the folder, or within `moved_in` if that is given. `path` may lie in /proc/.../fd.
-std::optional<UndoLog::Inode> NodeDisk::State::track(const std::string& path, const fs::path& moved_in) {
+// Makes the log track a file within the folder. Also returns an outside file that it tracks. `path` may lie in
+// /proc/.../fd.
+std::optional<UndoLog::Inode> NodeDisk::State::track(const std::string& path) {
   struct stat status{};
   if (stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
   const UndoLog::Inode inode{status.st_dev, status.st_ino};
-  if (log.tracks(inode)) return inode;
-  const std::optional<std::string> real = real_path_within(path, moved_in.empty() ? log.folder() : moved_in);
-  if (!real) return std::nullopt;
+  if (log.tracks(inode) && !log.is_outside(inode)) return inode;
+  const std::optional<std::string> real = real_path_within(path, log.folder());
+  if (!real) return log.tracks(inode) ? std::optional(inode) : std::nullopt;
   os::Descriptor file = os::open_file(path, O_RDWR | O_NONBLOCK);
   const int error = errno;
   if (file.is_open() && os::is_within_open_file_limit(file.get(), 0.5)) {
@@ -116,17 +115,17 @@ CallOutcome NodeDisk::State::decide_read(pid_t thread, const seccomp_data& call)
 CallOutcome NodeDisk::State::decide_write(pid_t thread, const seccomp_data& call) {
   const auto inode = track(proc_descriptor(thread, descriptor_of(call)));
   if (!inode) return {};
-  if (const int error = error_for(DiskCall::write)) return {.error = error};
+  if (const int error = error_for(DiskCall::write, *inode)) return {.error = error};
   std::optional<Extent> extent = extent_of(thread, call);
   if (!extent) return {};
   const std::uint64_t size = log.size_of(*inode);
   if (extent->at_end) extent->offset = size;
-  if (const int error = error_if_full(extent->offset + extent->length > size)) return {.error = error};
+  if (const int error = error_if_full(extent->offset + extent->length > size, *inode)) return {.error = error};
   if (!extent->durable) {
     log.before_write(*inode, extent->offset, extent->length);
     return {};
   }
-  if (const int error = error_for(DiskCall::fsync)) return {.error = error};
+  if (const int error = error_for(DiskCall::fsync, *inode)) return {.error = error};
   std::vector<DiskStep> steps;
   steps.push_back(durable_write(*inode, *extent));
   return let_through_after(std::move(steps));
@@ -141,10 +140,10 @@ CallOutcome NodeDisk::State::decide_resize(pid_t thread, const seccomp_data& cal
   }
   const auto inode = track(path);
   if (!inode) return {};
-  if (const int error = error_for(DiskCall::write)) return {.error = error};
+  if (const int error = error_for(DiskCall::write, *inode)) return {.error = error};
   const std::uint64_t size = log.size_of(*inode);
   const Resize resize = resize_of(call, size);
-  if (const int error = error_if_full(resize.size > size)) return {.error = error};
+  if (const int error = error_if_full(resize.size > size, *inode)) return {.error = error};
   if (resize.kind == Resize::Kind::zeros) log.before_zeros(*inode, resize.from, resize.length);
   if (resize.kind == Resize::Kind::rest) log.before_resize(*inode, resize.from);
   return {};
@@ -182,7 +181,6 @@ CallOutcome NodeDisk::State::decide_name(pid_t thread, const seccomp_data& call)
       if (paths->leaves_whiteout) return {.error = EINVAL};  // as on a file system without whiteouts
       if (!paths->replaces && exists()) return {};           // the call will fail
       log.before_rename(paths->from, paths->path, paths->exchange);
-      if (!is_within(paths->from, log.folder())) note_mappings_within(thread, paths->from);
       break;
     case CallKind::remove:
       if (const int error = error_for(DiskCall::unlink)) return {.error = error};
@@ -201,6 +199,7 @@ std::optional<DiskStep> NodeDisk::State::sync_of(const std::string& path, UndoLo
   struct stat status{};
   if (stat(path.c_str(), &status) != 0) return std::nullopt;
   const UndoLog::Inode inode{status.st_dev, status.st_ino};
+  if (log.is_outside(inode)) track(path);  // it may have been moved in
   if (!log.tracks(inode) && !real_path_within(path, log.folder())) return std::nullopt;
   os::Descriptor file = log.tracks(inode) ? os::Descriptor(fcntl(log.descriptor(inode), F_DUPFD_CLOEXEC, 0))
                                           : os::open_file(path, O_RDONLY | O_NONBLOCK);  // enough for a sync
@@ -236,7 +235,7 @@ CallOutcome NodeDisk::State::decide_sync(pid_t thread, const seccomp_data& call)
     note_outside_sync(file);
     return {};
   }
-  if (const int error = error_for(DiskCall::fsync)) {
+  if (const int error = error_for(DiskCall::fsync, step->inode)) {
     failed_syncs[step->inode] = {process_of(thread), thread, descriptor_of(call), log.mark()};
     return {.error = error};
   }
@@ -264,7 +263,7 @@ CallOutcome NodeDisk::State::decide_sync_all(pid_t thread, const seccomp_data& c
 // If it is unknown to which file a mapping belongs, everything counts as synced. Then a power failure loses too little,
 // but no target is blamed wrongly.
 CallOutcome NodeDisk::State::decide_sync_mapping(pid_t thread, const seccomp_data& call) {
-  const auto parts = mapped_parts(thread, call.args[0], page_end(call.args[0] + call.args[1]));
+  const auto parts = mapped_parts(thread, call);
   if (!parts) {
     note_trouble("an msync of an unknown file counted as a sync of all files");
     log.all_synced(log.mark());
@@ -289,23 +288,28 @@ CallOutcome NodeDisk::State::decide_sync_mapping(pid_t thread, const seccomp_dat
     steps.push_back(std::move(*step));
   }
   if (steps.empty()) return {};
-  if (const int error = error_for(DiskCall::fsync)) return {.error = error};
+  if (const int error = error_for(DiskCall::fsync, steps.front().inode)) return {.error = error};
   return let_through_after(std::move(steps));
 }
 
 void NodeDisk::State::note_mapping(pid_t thread, const seccomp_data& call) {
   if ((call.args[3] & MAP_ANONYMOUS) != 0) return;
-  if (const auto inode = track(proc_descriptor(thread, descriptor_of(call)))) log.before_mapping(*inode);
+  const std::string path = proc_descriptor(thread, descriptor_of(call));
+  std::optional<UndoLog::Inode> inode = track(path);
+  if (!inode && !real_path_within(path, log.folder())) inode = track_outside(path);
+  if (inode) log.before_mapping(*inode);
 }
 
-// A mapping that was made outside the folder still writes to its file after a move in.
-void NodeDisk::State::note_mappings_within(pid_t thread, const fs::path& moved_in) {
-  const auto parts = mapped_parts(thread, 0, std::numeric_limits<std::uint64_t>::max());
-  if (!parts) return;
-  for (const MappedPart& part : *parts) {
-    if (!part.is_writable || !is_within(part.path, moved_in)) continue;
-    if (const auto inode = track(part.path, moved_in)) log.before_mapping(*inode);
-  }
+// A file on the folder's file system may be moved in later, and no call announces the writes through its mapping.
+std::optional<UndoLog::Inode> NodeDisk::State::track_outside(const std::string& path) {
+  struct stat status{}, folder{};
+  if (stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
+  if (stat(log.folder().c_str(), &folder) != 0 || folder.st_dev != status.st_dev) return std::nullopt;
+  os::Descriptor file = os::open_file(path, O_RDONLY);  // a file that is open for writing cannot be executed
+  if (!file.is_open() || !os::is_within_open_file_limit(file.get(), 0.125)) return std::nullopt;
+  const UndoLog::Inode inode{status.st_dev, status.st_ino};
+  log.track_outside(inode, file.release());
+  return inode;
 }
 
 // The syncs are done before the call is let through, so that they are over before the node can learn of it. No errors

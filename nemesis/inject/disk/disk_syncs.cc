@@ -48,11 +48,12 @@ void NodeDisk::State::perform(std::unique_lock<std::mutex>& lock, DiskJob job) {
 
 // False: the power was cut.
 bool NodeDisk::State::perform(std::unique_lock<std::mutex>& lock, const NodeLife& of, DiskStep& step, int& error) {
-  if (const nanoseconds longer = delay(); longer > nanoseconds(0)) {
+  const bool has_faults = !log.is_outside(step.inode);
+  if (const nanoseconds longer = has_faults ? delay() : nanoseconds(0); longer > nanoseconds(0)) {
     const auto until = std::chrono::steady_clock::now() + longer;
     wake.wait_until(lock, until, [&] { return closing || of.cut; });
   }
-  hold_if_watched(lock, of, step.file, /*done=*/false);
+  if (has_faults) hold_if_watched(lock, of, step.file, /*done=*/false);
   if (of.cut) return false;
   if (step.kind == DiskStep::Kind::write) {
     tell_durable(step);
@@ -67,7 +68,7 @@ bool NodeDisk::State::perform(std::unique_lock<std::mutex>& lock, const NodeLife
   if (!of.in_memory) lock.lock();
   if (of.cut) return false;
   if (result == 0) tell_synced(step, mark);
-  hold_if_watched(lock, of, step.file, /*done=*/true);
+  if (has_faults) hold_if_watched(lock, of, step.file, /*done=*/true);
   return true;
 }
 

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <linux/seccomp.h>
 #include <sys/types.h>
 
 #include <cstdint>
@@ -14,11 +15,11 @@ namespace ordeal::nemesis {
 struct MappedPart {
   std::filesystem::path path;  // with " (deleted)" at its end if the file has lost that name
   ino_t inode = 0;
-  bool has_name = false, is_writable = false;
+  bool has_name = false;
   std::uint64_t offset = 0, length = 0;
 };
 
-// For a range of addresses; nullopt: unknown.
-std::optional<std::vector<MappedPart>> mapped_parts(pid_t thread, std::uint64_t from, std::uint64_t to);
+// For the range with which msync is called; nullopt: unknown.
+std::optional<std::vector<MappedPart>> mapped_parts(pid_t thread, const seccomp_data& call);
 
 }  // namespace ordeal::nemesis

@@ -95,7 +95,8 @@ void NodeDisk::State::note_trouble(const std::string& what) {
 
 // --- faults
 
-int NodeDisk::State::error_for(DiskCall call) {
+int NodeDisk::State::error_for(DiskCall call, const UndoLog::Inode& file) {
+  if (log.is_outside(file)) return 0;
   for (auto& [id, active] : faults) {
     if (active.fault.kind != DiskFault::Kind::fail || active.fault.call != call) continue;
     ++active.struck;
@@ -105,8 +106,8 @@ int NodeDisk::State::error_for(DiskCall call) {
   return 0;
 }
 
-int NodeDisk::State::error_if_full(bool grows) {
-  if (!grows) return 0;
+int NodeDisk::State::error_if_full(bool grows, const UndoLog::Inode& file) {
+  if (!grows || log.is_outside(file)) return 0;
   for (auto& [id, active] : faults) {
     if (active.fault.kind != DiskFault::Kind::full) continue;
     ++active.struck;

@@ -43,15 +43,16 @@ struct NodeDisk::State {
   CallOutcome refuse(const seccomp_data& call);
   void note_outside_sync(const std::string& path);
   void note_mapping(pid_t thread, const seccomp_data& call);
-  void note_mappings_within(pid_t thread, const std::filesystem::path& moved_in);
   void drop_if_repeated(pid_t thread, int descriptor, const UndoLog::Inode& inode);
-  std::optional<UndoLog::Inode> track(const std::string& path, const std::filesystem::path& moved_in = {});
+  std::optional<UndoLog::Inode> track(const std::string& path);
+  std::optional<UndoLog::Inode> track_outside(const std::string& path);
   std::optional<DiskStep> sync_of(const std::string& path, UndoLog::Sync sync);
   CallOutcome let_through_after(std::vector<DiskStep> steps);
 
-  int error_for(DiskCall call);      // the errno with which such a call fails now; 0: it does not fail
-  int error_if_full(bool grows);     // the same for a call that needs space
-  std::chrono::nanoseconds delay();  // added to each sync
+  // The errno with which such a call fails now; 0: it does not fail. No call on an outside file fails.
+  int error_for(DiskCall call, const UndoLog::Inode& file = {});
+  int error_if_full(bool grows, const UndoLog::Inode& file = {});  // the same for a call that needs space
+  std::chrono::nanoseconds delay();                                // added to each sync
 
   // In disk_syncs.cc:
   void dispatch(std::unique_lock<std::mutex>& lock, DiskJob job);

@@ -12,6 +12,7 @@
 
 #include "nemesis/inject/disk/call_memory.h"
 #include "nemesis/inject/disk/call_paths.h"
+#include "nemesis/inject/disk/mapped_parts.h"
 #include "nemesis/inject/disk/node_call.h"
 
 namespace ordeal::nemesis {
@@ -74,11 +75,10 @@ void OutsideWatch::observe(pid_t thread, const seccomp_data& call) {
     case CallKind::sync:
       return observe_sync(link);
     case CallKind::sync_all:
-    case CallKind::sync_mapping:
-      for (auto& [identity, file] : written_) {
-        if (kind_of(call) == CallKind::sync_all || file.last == Clock::time_point::max()) file.unsynced_as.reset();
-      }
+      for (auto& [identity, file] : written_) file.unsynced_as.reset();
       return;
+    case CallKind::sync_mapping:
+      return observe_mapping_sync(thread, call);
     default:
       return;
   }
@@ -92,7 +92,8 @@ std::optional<OutsideWatch::Status> OutsideWatch::status_of(const std::string& p
   };
   return Status{
       .identity = {makedev(found.stx_dev_major, found.stx_dev_minor), found.stx_ino, since_1970(found.stx_btime)},
-      .is_file = S_ISREG(found.stx_mode) && found.stx_nlink > 0,
+      .is_file = S_ISREG(found.stx_mode),
+      .has_name = found.stx_nlink > 0,
       .is_empty = found.stx_size == 0,
       .modified = since_1970(found.stx_mtime)};
 }
@@ -123,7 +124,7 @@ void OutsideWatch::observe_write(const std::string& link, Clock::time_point time
   if (!name) return;
   const std::optional<Status> status = status_of(link);
   if (!status || !status->is_file) return;
-  report_write(*name, status);
+  if (status->has_name) report_write(*name, status);  // another file matters only if it is linked in later
   if (written_.size() >= max_remembered_files && !written_.contains(status->identity)) written_.erase(written_.begin());
   Written& file = written_[status->identity];
   file.last = std::max(file.last, time);
@@ -137,9 +138,22 @@ void OutsideWatch::observe_sync(const std::string& link) {
   if (status && written_.contains(status->identity)) written_.at(status->identity).unsynced_as.reset();
 }
 
+// If the mapping cannot be identified, every mapped file counts as synced.
+void OutsideWatch::observe_mapping_sync(pid_t thread, const seccomp_data& call) {
+  const auto is_at_risk = [](const auto& entry) {
+    return entry.second.unsynced_as && entry.second.last == Clock::time_point::max();
+  };
+  if (std::ranges::none_of(written_, is_at_risk)) return;
+  const auto parts = mapped_parts(thread, call);
+  for (auto& entry : written_) {
+    if (is_at_risk(entry) && (!parts || std::ranges::count(*parts, std::get<1>(entry.first), &MappedPart::inode) > 0))
+      entry.second.unsynced_as.reset();
+  }
+}
+
 void OutsideWatch::observe_read(const std::string& link) {
   const std::optional<Status> status = status_of(link);
-  if (!status || status->is_empty || !written_.contains(status->identity)) return;
+  if (!status || !status->has_name || status->is_empty || !written_.contains(status->identity)) return;
   Written& file = written_.at(status->identity);
   const auto last_write = std::exchange(file.before_restart, std::nullopt);
   if (!last_write) return;

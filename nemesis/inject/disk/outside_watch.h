@@ -39,7 +39,7 @@ class OutsideWatch {
   using Identity = std::tuple<dev_t, ino_t, std::chrono::nanoseconds>;  // with the birth time, as inodes are reused
   struct Status {
     Identity identity;
-    bool is_file, is_empty;
+    bool is_file, has_name, is_empty;
     std::chrono::nanoseconds modified;
   };
   struct Written {
@@ -54,6 +54,7 @@ class OutsideWatch {
   void observe_name(pid_t thread, const seccomp_data& call);
   void observe_write(const std::string& link, Clock::time_point time, const std::function<bool()>& is_durable = {});
   void observe_sync(const std::string& link);
+  void observe_mapping_sync(pid_t thread, const seccomp_data& call);
   void observe_read(const std::string& link);
   void report_write(const std::string& name, const std::optional<Status>& status);
   void report_once(const OutsideFile& file);

@@ -1,6 +1,7 @@
 #include "nemesis/inject/disk/outside_watch.h"
 
 #include <gmock/gmock.h>
+#include <sys/mman.h>
 
 #include "nemesis/inject/testing/watched_node.h"
 
@@ -47,6 +48,37 @@ TEST_F(OutsideWatchTest, AFileThatIsMovedIntoTheDataDirectoryCountsAsOutsideUnti
       "sync before; mv before after never direct data; sync data/after");
   live("sync data/never; for f in data/*; do read x <$f; done");  // a sync after the restart is too late
   EXPECT_THAT(paths(OutsideFile::Use::read_back), ::testing::ElementsAre("never"));
+}
+
+TEST_F(OutsideWatchTest, AFileWithoutANameCountsOnlyIfItIsLinkedInUnsynced) {
+  for (const bool is_synced : {true, false}) {
+    begin_anew();
+    watch_.begin_life();
+    start([&] {
+      const int file = open("..", O_TMPFILE | O_RDWR, 0600);
+      put(file, "x\n");
+      if (is_synced) fsync(file);
+      linkat(AT_FDCWD, ("/proc/self/fd/" + std::to_string(file)).c_str(), AT_FDCWD, "a", AT_SYMLINK_FOLLOW);
+    });
+    end();
+    live("read x <data/a");
+    EXPECT_THAT(paths(OutsideFile::Use::read_back), ::testing::SizeIs(is_synced ? 0 : 1));
+  }
+  EXPECT_THAT(paths(OutsideFile::Use::written), ::testing::IsEmpty());
+}
+
+TEST_F(OutsideWatchTest, AnMsyncCoversOnlyTheFileOfItsMapping) {
+  start([] {
+    const auto map = [](const char* name) {
+      const int file = make(name);
+      put(file, "x\n");
+      return mmap(nullptr, 1, PROT_WRITE, MAP_SHARED, file, 0);
+    };
+    map("../unsynced"), msync(map("../synced"), 1, MS_SYNC);
+  });
+  end();
+  live("mv synced unsynced data; for f in data/*; do read x <$f; done");
+  EXPECT_THAT(paths(OutsideFile::Use::read_back), ::testing::ElementsAre("unsynced"));
 }
 
 TEST_F(OutsideWatchTest, AFileFromBeforeTheRunIsLeftOver) {

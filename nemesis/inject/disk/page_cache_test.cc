@@ -108,6 +108,66 @@ TEST_F(PageCacheTest, AWriteThroughAMappingSurvivesOnlyIfItWasSynced) {
   }
 }
 
+TEST_F(PageCacheTest, AMappingIsTrackedFromBeforeItsFileEntersTheDataDirectory) {
+  const std::vector<Case> cases{
+      {"stored before a move", "no",
+       [](File f) { f.store(0, 'n'), f.sync(), f.store(1, 'x'), rename("../paged", "paged"); }},
+      {"synced outside", "on",
+       [](File f) { f.store(0, 'x'), f.store(1, 'n'), msync(f.page(1), 1, MS_SYNC), rename("../paged", "paged"); }},
+      {"written durably outside", "on",
+       [](File f) {
+         f.store(0, 'x'), PagedFile{make("../paged", O_DSYNC)}.write(1, 'n'), rename("../paged", "paged");
+       }},
+      {"linked in", "on",
+       [](File f) {
+         char* const second = f.page(1);
+         if (link("../paged", "paged") != 0 || unlink("../paged") != 0) _exit(90);
+         f.store(0, 'x'), *second = 'n', msync(second, 1, MS_SYNC);
+       }},
+      {"written under its new name", "no", [](File f) {
+         f.store(0, 'n'), f.sync();
+         if (link("../paged", "paged") != 0) _exit(90);
+         PagedFile().write(1, 'x');
+       }}};
+  for (const Case& one : cases) {
+    create_file();
+    fs::rename(root_ / "data/paged", root_ / "paged");
+    start([&] { one.act({make("../paged")}), sync_folder(); });
+    power_failure();
+    EXPECT_EQ(first_bytes_of_pages(), one.survives) << one.what;
+  }
+}
+
+TEST_F(PageCacheTest, AMappedFileThatStaysOutsideIsNotAffectedByFaults) {
+  create_file();
+  fs::rename(root_ / "data/paged", root_ / "paged");
+  disk_->begin(1, {.kind = DiskFault::Kind::fail, .call = DiskCall::fsync, .error = EIO});
+  disk_->begin(2, {.kind = DiskFault::Kind::fail, .call = DiskCall::write, .error = EIO});
+  disk_->begin(3, {.kind = DiskFault::Kind::full});
+  disk_->begin(4, {.kind = DiskFault::Kind::slow, .delay = std::chrono::milliseconds(1)});
+  start([] {
+    const PagedFile file{make("../paged")};
+    msync(file.page(0), 1, MS_SYNC), file.sync(), file.resize(3), file.write(3, 'n'), file.store(0, 'n');
+  });
+  EXPECT_EQ(power_failure(), UndoLog::Losses{});
+  for (const unsigned id : {1U, 2U, 3U, 4U}) EXPECT_EQ(disk_->end(id), 0) << id;
+  fs::rename(root_ / "paged", root_ / "data/paged");
+  EXPECT_EQ(first_bytes_of_pages(), "no0n");
+}
+
+TEST_F(PageCacheTest, AProgramThatWasWrittenThroughAMappingOutsideCanBeExecuted) {
+  fs::copy_file("/bin/true", root_ / "program");
+  spawn([] {
+    const PagedFile file{make("../program")};
+    munmap(file.page(0), 4 * page_bytes()), close(file.descriptor);
+    execl("../program", "true", nullptr);
+    _exit(errno);
+  });
+  int status = -1;
+  waitpid(std::exchange(child_, 0), &status, 0);
+  EXPECT_EQ(status, 0);
+}
+
 TEST_F(PageCacheTest, ATornPowerFailureKeepsTheFirstMappedPages) {
   std::set<std::string> seen;
   for (std::uint64_t seed = 0; seed < 16; ++seed) {

@@ -42,10 +42,20 @@ UndoLog::UndoLog(fs::path folder, fs::path stash, bool journaled)
     : folder_(std::move(folder)), journaled_(journaled), names_(folder_, std::move(stash)) {}
 
 void UndoLog::track(const Inode& inode, int descriptor) {
+  if (is_outside(inode)) {
+    files_.at(inode).descriptor = os::Descriptor(descriptor);
+    files_.at(inode).is_outside = false;
+    return;
+  }
   assert(!tracks(inode));
   make_room();
   // It may have been written before it was tracked, so it counts as moved.
   files_[inode] = {.descriptor = os::Descriptor(descriptor), .moved = next_};
+}
+
+void UndoLog::track_outside(const Inode& inode, int descriptor) {
+  track(inode, descriptor);
+  files_.at(inode).is_outside = true;
 }
 
 // Of a fully synced file only the descriptor is kept, so that can be closed.
@@ -88,7 +98,7 @@ void UndoLog::before_mapping(const Inode& inode) {
   file.dropped.clear();
   std::uint64_t copies = 0, bytes = 0;
   for (const auto& [ignored, other] : files_) {
-    if (!other.copy) continue;
+    if (!other.copy || other.is_outside != file.is_outside) continue;
     ++copies;
     bytes += other.copy->bytes();
   }
@@ -224,11 +234,35 @@ void UndoLog::forget() {
 UndoLog::Losses UndoLog::lose(bool torn, std::uint64_t draw, Clock::time_point failed) {
   Draw dice(draw);
   Losses losses;
-  for (const auto& [inode, file] : files_) take_back(file, torn ? &dice : nullptr, failed, losses);
+  Draw* const tear = torn ? &dice : nullptr;
+  for (const auto& [inode, file] : files_) {
+    if (!file.is_outside) take_back(file, tear, failed, losses);
+  }
   const std::size_t kept_names = torn ? dice.below(names_.size() + 1) : 0;
   for (; names_.size() > kept_names; ++losses.names) losses.what.push_back(names_.undo_last(failed));
+  take_back_moved_in(tear, failed, losses);
   forget();
   return losses;
+}
+
+// Only a search finds them all: any process may have moved or linked the file, or a directory above it.
+void UndoLog::take_back_moved_in(Draw* tear, Clock::time_point failed, Losses& losses) {
+  if (std::ranges::none_of(files_, [](const auto& entry) { return entry.second.is_outside; })) return;
+  std::error_code ignored;
+  for (const fs::path& path :
+       fs::recursive_directory_iterator(folder_, fs::directory_options::skip_permission_denied, ignored)) {
+    struct stat status{};
+    if (lstat(path.c_str(), &status) != 0) continue;
+    const Inode inode{status.st_dev, status.st_ino};
+    if (!is_outside(inode)) continue;
+    if (os::Descriptor file = os::open_file(path, O_RDWR); file.is_open()) {
+      track(inode, file.release());
+      take_back(files_.at(inode), tear, failed, losses);
+    } else if (const File& read_only = files_.at(inode);
+               !read_only.copy || !read_only.copy->synced_pages(read_only.descriptor).empty()) {
+      losses.not_compared.push_back(name_below(folder_.native(), path.native()));
+    }
+  }
 }
 
 // `tear` chooses the part that survives; nullptr: nothing does. A page that was changed through a mapping, or dropped,

@@ -10,7 +10,8 @@
 //
 // It must be told of each write before the system call is executed, and of each sync afterwards.
 //
-// Writes through a shared mapping are found by comparison (mapped_copy.h).
+// Writes through a shared mapping are found by comparison (mapped_copy.h). A file that is mapped outside the folder is
+// tracked too, but loses its writes only if it is in the folder after the power failure.
 
 #pragma once
 
@@ -63,8 +64,10 @@ class UndoLog {
   // A file is tracked from its first write on. Our own descriptor keeps its inode from being reused.
   bool tracks(const Inode& inode) const { return files_.contains(inode); }
   std::optional<Inode> tracked_with_number(ino_t number) const;
-  // Takes ownership of the descriptor, which must be open for reading and writing.
+  // Takes ownership of the descriptor, which must be open for reading and writing. The file may be an outside one.
   void track(const Inode& inode, int descriptor);
+  void track_outside(const Inode& inode, int descriptor);  // this descriptor is only read
+  bool is_outside(const Inode& inode) const { return tracks(inode) && files_.at(inode).is_outside; }
   int descriptor(const Inode& inode) const;         // only for a tracked file; remains ours
   std::uint64_t size_of(const Inode& inode) const;  // the present size of a tracked file
 
@@ -109,7 +112,7 @@ class UndoLog {
     UnsyncedWrites::Ranges in_place{};
     Mark moved = 0;   // the last change of the file's length, or of where its bytes lie
     Pages dropped{};  // what the disk holds in place of the pages that a failed sync has dropped
-    bool is_mapped = false;
+    bool is_mapped = false, is_outside = false;
     std::optional<MappedCopy> copy{};  // of a mapped file within the limits
 
     void before_change(std::uint64_t from, std::uint64_t to, bool is_durable);
@@ -120,6 +123,7 @@ class UndoLog {
   void add_durable(File& file, std::uint64_t offset, std::uint64_t length, Sync sync);
   void journal_synced(File& file, Mark mark, Sync sync);
   void make_room();
+  void take_back_moved_in(Draw* tear, Clock::time_point failed, Losses& losses);
   void take_back(const File& file, Draw* tear, Clock::time_point failed, Losses& losses) const;
   void restore(const File& file, const UnsyncedWrites::Undone& undone) const;
   std::int64_t restore(const File& file, const Pages& pages) const;
