@@ -27,6 +27,13 @@ std::optional<std::string> real_path_within(const std::string& path, const fs::p
   return is_within(real, folder) ? std::optional(real) : std::nullopt;
 }
 
+// A node may remove its data directory, so the parent stands in for it.
+bool shares_file_system(const struct stat& file, const fs::path& folder) {
+  struct stat ours{};
+  return (stat(folder.c_str(), &ours) == 0 || stat(folder.parent_path().c_str(), &ours) == 0) &&
+         ours.st_dev == file.st_dev;
+}
+
 DiskStep durable_write(const UndoLog::Inode& inode, const Extent& extent) {
   return {.kind = DiskStep::Kind::write,
           .inode = inode,
@@ -210,11 +217,11 @@ std::optional<DiskStep> NodeDisk::State::sync_of(const std::string& path, UndoLo
                   .file = std::move(file)};
 }
 
-// The data directory's parent, or the directory from which a file was moved in, can make a change durable. No fault
-// applies to such a sync, and its end is not seen.
+// The data directory's parent, the directory from which a file was moved in, or anything that shares the journal can
+// make a change durable. No fault applies to such a sync, and its end is not seen.
 void NodeDisk::State::note_outside_sync(const std::string& path) {
   struct stat status{};
-  if (stat(path.c_str(), &status) == 0 && S_ISDIR(status.st_mode))
+  if (stat(path.c_str(), &status) == 0 && shares_file_system(status, log.folder()))
     log.before_outside_sync({status.st_dev, status.st_ino});
 }
 
@@ -302,9 +309,9 @@ void NodeDisk::State::note_mapping(pid_t thread, const seccomp_data& call) {
 
 // A file on the folder's file system may be moved in later, and no call announces the writes through its mapping.
 std::optional<UndoLog::Inode> NodeDisk::State::track_outside(const std::string& path) {
-  struct stat status{}, folder{};
+  struct stat status{};
   if (stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
-  if (stat(log.folder().c_str(), &folder) != 0 || folder.st_dev != status.st_dev) return std::nullopt;
+  if (!shares_file_system(status, log.folder())) return std::nullopt;
   os::Descriptor file = os::open_file(path, O_RDONLY);  // a file that is open for writing cannot be executed
   if (!file.is_open() || !os::is_within_open_file_limit(file.get(), 0.125)) return std::nullopt;
   const UndoLog::Inode inode{status.st_dev, status.st_ino};

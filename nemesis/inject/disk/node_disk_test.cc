@@ -247,7 +247,10 @@ TEST_F(NodeDiskTest, ChangesAtTheBoundaryOfTheDataDirectoryFollowTheSameRules) {
       {"a move out makes the changes below it durable",
        ":>data/a; sync data; mkdir data/s; printf new >data/s/a; sync data/s/a; mv data/s/a data; mv data/s .",
        "a=new"},
-      {"an unrelated directory makes nothing durable", "mkdir s; :>data/a; sync s", "", true},
+      {"an unrelated directory makes nothing durable", "mkdir s; :>data/a; sync s", ""},
+      {"an outside directory shares the journal", ":>data/a; mkdir s; sync s", "a=", true},
+      {"an outside file shares the journal", ":>data/a; echo x >f; sync f", "a=", true},
+      {"another file system does not", ":>data/a; sync /proc 2>/dev/null || :", "", true},
       {"a move out does not overtake the journal", ":>data/old; sync data; :>data/new; mv data/old .", "new=", true},
   };
   for (const auto& [rule, script, expected, is_journaled] : table) {

@@ -213,8 +213,8 @@ void UndoLog::before_move_out(const fs::path& from, const fs::path& to) {
   names_.before_move_out(next_++, from, to);
 }
 
-void UndoLog::before_outside_sync(const Inode& directory) {
-  if (names_.has_change_in(directory)) names_synced(directory, next_);
+void UndoLog::before_outside_sync(const Inode& inode) {
+  if (journaled_ || names_.has_change_in(inode)) names_synced(inode, next_);
 }
 
 void UndoLog::all_synced(Mark mark) {

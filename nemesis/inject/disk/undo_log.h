@@ -86,7 +86,7 @@ class UndoLog {
   }
   // Such a move is never undone, since the file is not watched afterwards.
   void before_move_out(const std::filesystem::path& from, const std::filesystem::path& to);
-  void before_outside_sync(const Inode& directory);
+  void before_outside_sync(const Inode& inode);  // of a file or directory on the folder's file system
 
   Mark mark() const { return next_; }
   void synced(const Inode& inode, Mark mark, Sync sync);  // the file was synced, including everything before the mark
