@@ -222,7 +222,7 @@ std::optional<DiskStep> NodeDisk::State::sync_of(const std::string& path, UndoLo
 void NodeDisk::State::note_outside_sync(const std::string& path) {
   struct stat status{};
   if (stat(path.c_str(), &status) == 0 && shares_file_system(status, log.folder()))
-    log.before_outside_sync({status.st_dev, status.st_ino});
+    log.before_outside_sync({status.st_dev, status.st_ino}, S_ISDIR(status.st_mode));
 }
 
 // Linux reports a failure once to each open file. A sync by someone who has not seen the failure would fail as well, so

@@ -204,13 +204,16 @@ TEST_F(NodeDiskTest, AnExchangeWithAnOutsideDirectoryDoesNotDependOnTheOrderOfIt
   }
 }
 
-TEST_F(NodeDiskTest, AnUndoneExchangeRestoresWhatItMovedOutOfTheDataDirectory) {
+TEST_F(NodeDiskTest, WhatAnExchangeMovedOutReturnsUnlessAnOutsideDirectoryWasSynced) {
   const struct {
-    const char *what, *exchanged, *afterwards;
+    const char *what, *exchanged, *afterwards, *survivor = "data";
   } table[] = {{"a removed file", "d/e/f", "rm $0"},
                {"a reused path", "d/e/f", "rm $0; printf partial >$0"},
                {"a partly removed directory", "d", "rm $0/e/f"},
-               {"a directory that was created again", "d", "rm -r $0; mkdir $0"}};
+               {"a directory that was created again", "d", "rm -r $0; mkdir $0"},
+               {"a synced file at the reused path", "d/e/f", "rm $0; printf next >$0; sync $0"},
+               {"a durable move elsewhere", "d/e/f", "mv $0 ../new; sync ../new", "new"},
+               {"a durable change below it", "d", "mv $0/e/f $0/e/g; sync $0/e", "new"}};
   for (const auto& row : table) {
     begin_anew();
     fs::remove_all(root_ / "new");
@@ -227,7 +230,7 @@ TEST_F(NodeDiskTest, AnUndoneExchangeRestoresWhatItMovedOutOfTheDataDirectory) {
     waitpid(std::exchange(child_, 0), &status, 0);
     ASSERT_EQ(status, 0) << row.what;
     disk_->lose(false, 0);
-    EXPECT_EQ(text("d/e/f"), "data") << row.what;
+    EXPECT_EQ(text("d/e/f"), row.survivor) << row.what;
   }
 }
 

@@ -64,7 +64,7 @@ void OutsideWatch::observe(pid_t thread, const seccomp_data& call) {
       return observe_write(link, Clock::now());
     case CallKind::map:
       observe_read(link);
-      return observe_write(link, Clock::time_point::max());
+      return observe_write(link, Clock::time_point::max(), [] { return true; });  // UndoLog tracks mapped writes
     case CallKind::submit:
       for (const Submission& one : submissions_of(thread, call)) {
         const std::string file = proc_descriptor(thread, one.descriptor);

@@ -75,6 +75,7 @@ TEST_F(OutsideWatchTest, AnMsyncCoversOnlyTheFileOfItsMapping) {
       return mmap(nullptr, 1, PROT_WRITE, MAP_SHARED, file, 0);
     };
     map("../unsynced"), msync(map("../synced"), 1, MS_SYNC);
+    mmap(nullptr, 1, PROT_WRITE, MAP_SHARED, make("../synced"), 0);  // a power failure undoes the writes through it
   });
   end();
   live("mv synced unsynced data; for f in data/*; do read x <$f; done");

@@ -138,6 +138,23 @@ TEST_F(PageCacheTest, AMappingIsTrackedFromBeforeItsFileEntersTheDataDirectory) 
   }
 }
 
+TEST_F(PageCacheTest, AMappedFileWithoutANameStaysTrackedAmongManyFiles) {
+  for (const char* directory : {".", ".."}) {
+    begin_anew();
+    start([&] {
+      const PagedFile file{open(directory, O_TMPFILE | O_RDWR, 0600)};
+      file.resize(1);
+      char* const first = file.page(0);
+      *first = 'o', file.sync();
+      for (int i = 0; i < 40; ++i) put(make(std::to_string(i).c_str(), O_DSYNC), "x");
+      const std::string path = "/proc/self/fd/" + std::to_string(file.descriptor);
+      if (linkat(AT_FDCWD, path.c_str(), AT_FDCWD, "paged", AT_SYMLINK_FOLLOW) == 0) sync_folder(), *first = 'x';
+    });
+    power_failure();
+    EXPECT_EQ(first_bytes_of_pages(), "o") << directory;
+  }
+}
+
 TEST_F(PageCacheTest, AMappedFileThatStaysOutsideIsNotAffectedByFaults) {
   create_file();
   fs::rename(root_ / "data/paged", root_ / "paged");

@@ -67,7 +67,12 @@ void UndoLog::make_room() {
       return false;
     return file.writes.empty() && (file.grows_to == 0 || file.descriptor.size() >= file.grows_to);
   };
-  if (std::ranges::count_if(files_, is_idle) >= most_idle_files) std::erase_if(files_, is_idle);
+  for (const bool awaits_name : {false, true}) {  // counted apart, so that other files do not push these out
+    const auto is_spare = [&](const auto& entry) {
+      return entry.second.was_mapped_without_name == awaits_name && is_idle(entry);
+    };
+    if (std::ranges::count_if(files_, is_spare) >= most_idle_files) std::erase_if(files_, is_spare);
+  }
 }
 
 std::optional<UndoLog::Inode> UndoLog::tracked_with_number(ino_t number) const {
@@ -96,6 +101,8 @@ void UndoLog::before_mapping(const Inode& inode) {
   File& file = files_.at(inode);
   if (std::exchange(file.is_mapped, true)) return;
   file.dropped.clear();
+  struct stat status{};
+  file.was_mapped_without_name = fstat(file.descriptor.get(), &status) == 0 && status.st_nlink == 0;
   std::uint64_t copies = 0, bytes = 0;
   for (const auto& [ignored, other] : files_) {
     if (!other.copy || other.is_outside != file.is_outside) continue;
@@ -213,8 +220,9 @@ void UndoLog::before_move_out(const fs::path& from, const fs::path& to) {
   names_.before_move_out(next_++, from, to);
 }
 
-void UndoLog::before_outside_sync(const Inode& inode) {
-  if (journaled_ || names_.has_change_in(inode)) names_synced(inode, next_);
+void UndoLog::before_outside_sync(const Inode& inode, bool is_directory) {
+  if (journaled_) names_.all_synced(next_);
+  if (is_directory) names_.outside_directory_synced(inode);
 }
 
 void UndoLog::all_synced(Mark mark) {

@@ -86,7 +86,7 @@ class UndoLog {
   }
   // Such a move is never undone, since the file is not watched afterwards.
   void before_move_out(const std::filesystem::path& from, const std::filesystem::path& to);
-  void before_outside_sync(const Inode& inode);  // of a file or directory on the folder's file system
+  void before_outside_sync(const Inode& inode, bool is_directory);  // on the folder's file system
 
   Mark mark() const { return next_; }
   void synced(const Inode& inode, Mark mark, Sync sync);  // the file was synced, including everything before the mark
@@ -113,7 +113,8 @@ class UndoLog {
     Mark moved = 0;   // the last change of the file's length, or of where its bytes lie
     Pages dropped{};  // what the disk holds in place of the pages that a failed sync has dropped
     bool is_mapped = false, is_outside = false;
-    std::optional<MappedCopy> copy{};  // of a mapped file within the limits
+    bool was_mapped_without_name = false;  // so it may be linked in later
+    std::optional<MappedCopy> copy{};      // of a mapped file within the limits
 
     void before_change(std::uint64_t from, std::uint64_t to, bool is_durable);
     void update_copy(std::uint64_t from, std::uint64_t to);

@@ -181,8 +181,12 @@ void UnsyncedNames::synced(const Inode& directory, Mark mark) {
   make_durable([&](const Name& name) { return name.reported < mark && name.is_in(directory); });
 }
 
-bool UnsyncedNames::has_change_in(const Inode& directory) const {
-  return std::ranges::any_of(names_, [&](const Name& name) { return name.is_in(directory); });
+// Changes outside are not recorded, so any such sync may cover a later change of what an exchange has moved out.
+void UnsyncedNames::outside_directory_synced(const Inode& directory) {
+  const auto is_synced = [&](const Name& name) {
+    return name.is_in(directory) || (name.change == Change::exchange && !is_within(name.from, root_));
+  };
+  if (std::ranges::any_of(names_, is_synced)) make_durable(is_synced);
 }
 
 // A durable change makes the earlier changes at or below its paths durable, and these do the same in turn. Otherwise,

@@ -42,9 +42,9 @@ class UnsyncedNames {
   // A sync covers the changes that were reported before the mark.
   void synced(const Inode& directory, Mark mark);
   void all_synced(Mark mark);
+  void outside_directory_synced(const Inode& directory);
   void forget();
 
-  bool has_change_in(const Inode& directory) const;
   std::size_t size() const { return names_.size(); }
   Loss undo_last(Clock::time_point failed);  // the age of the loss is counted up to `failed`
 
