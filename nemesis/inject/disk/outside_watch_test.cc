@@ -75,7 +75,8 @@ TEST_F(OutsideWatchTest, AnMsyncCoversOnlyTheFileOfItsMapping) {
       return mmap(nullptr, 1, PROT_WRITE, MAP_SHARED, file, 0);
     };
     map("../unsynced"), msync(map("../synced"), 1, MS_SYNC);
-    mmap(nullptr, 1, PROT_WRITE, MAP_SHARED, make("../synced"), 0);  // a power failure undoes the writes through it
+    // A new mapping does not count, because a power failure undoes the writes through it.
+    if (mmap(nullptr, 1, PROT_WRITE, MAP_SHARED, make("../synced"), 0) == MAP_FAILED) _exit(90);
   });
   end();
   live("mv synced unsynced data; for f in data/*; do read x <$f; done");
