@@ -90,6 +90,8 @@ TEST(Starvation, RestsWhileANodeIsPausedAndGoesOnAfterwards) {
   EXPECT_EQ(used_by(cluster, "n1"), used);
   EXPECT_THAT(injector->heal(2).counts, Contains(Pair("processes_resumed", 1)));
   wait_for([&] { return used_by(cluster, "n1") > used + milliseconds(20); });
+  // A stop lasts 4 ms, and has no effect if a busy machine does not schedule the process within that time.
+  wait_for([&] { return cluster.state("n1") == "paused"; });
   EXPECT_TRUE(injector->heal(1).effect);
   EXPECT_EQ(cluster.state("n1"), "runs");
 }
