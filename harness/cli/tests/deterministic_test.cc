@@ -27,11 +27,13 @@ calibration: {startup: 50ms, failover: 400ms, rate: 2000}
 command: [sh, "${here}/start.sh", "${binary}", "--id=${id}", "--cluster=${id}=${ip}:7100",
           "--client-address=${ip}:8100", "--data=${data}"]
 )");
+    // The node elects itself after 300 to 600 ms, and shrinking halves the first wait. Half of it suffices with every
+    // seed and a quarter with almost none, so the result does not depend on which seeds a candidate gets.
     write_all(folder_ / "steps.yaml", R"(name: steps
 description: x
 nodes: 1
 steps:
-  - sleep: 1s
+  - sleep: 1240ms
   - invoke: {at: n1, write: 41}
   - pause: {target: all, duration: 50ms}
   - sleep: 100ms
