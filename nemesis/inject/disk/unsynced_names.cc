@@ -286,11 +286,12 @@ void UnsyncedNames::undo(const Name& name) {
       restore_directory();
       break;
     case Change::exchange:
-      if (inode_of(name.path) == name.displaced) break;
+      if (inode_of(name.path) == name.displaced) break;  // the call failed or was never executed
       if (name.kept.empty()) {
         renameat2(AT_FDCWD, name.path.c_str(), AT_FDCWD, name.from.c_str(), RENAME_EXCHANGE);
         break;
       }
+      // The outside path may have been changed or reused since, so the former contents come from the stash.
       fs::remove_all(name.from, ignored);
       if (rename(name.path.c_str(), name.from.c_str()) != 0) fs::remove_all(name.path, ignored);
       rename(name.kept.c_str(), name.path.c_str());
