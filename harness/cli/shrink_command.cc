@@ -129,7 +129,7 @@ Action declare_shrink(CLI::App& app) {
                  "Stop trying smaller candidates after this time; measuring the result takes additional time")
       ->type_name("DURATION")
       ->capture_default_str();
-  add_jobs(app, flags->jobs, "as many as the machine sustains; a deterministic run uses one");
+  add_jobs(app, flags->jobs, "as many as the machine sustains; a deterministic run uses one, except with --regression");
   app.add_option("--binary", flags->binary, "Test this binary instead of the recorded binary")->type_name("FILE");
   app.add_option("--to", flags->to,
                  "Write the regression test or the shrunk plan to this file, and a shrunk scenario next to it "
