@@ -32,6 +32,11 @@ endforeach()
 if(ORDEAL_TESTS)
   # Only the full tier compiles all mutants. This test finds a stale patch without a build.
   add_test(NAME Mutants.EveryPatchApplies COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/apply --check ${patches})
+  set_target_properties(raftd-sim-mutant-lease-vote-in-known-term PROPERTIES EXCLUDE_FROM_ALL OFF)
+  add_test(NAME Mutants.AreFoundByTheSimulation/lease-vote-in-known-term
+           COMMAND raftd-sim-mutant-lease-vote-in-known-term --from 1 --seeds 500)
+  set_tests_properties(Mutants.AreFoundByTheSimulation/lease-vote-in-known-term
+                       PROPERTIES PASS_REGULAR_EXPRESSION "No Vote Under A Lease")
 endif()
 
 # mutant_test(MUTANT CHECK,... ARGUMENT...): `ordeal ARGUMENT...` passes on raftd, and fails each CHECK on the mutant.

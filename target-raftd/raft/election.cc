@@ -23,9 +23,10 @@ bool Raft::State::hears_leader() const {
 
 // A server that was cut off, or was removed and does not know it, must not depose a leader that others hear well; nor
 // may anybody be elected while a lease runs that rests on this server's answer (§4.2.3, §6.4.1). Only a successor whom
-// the leader itself has asked may.
-bool Raft::State::begins_term(const RequestVote& request) const {
-  return request.term <= term() || request.by_transfer || !config.check_quorum || !hears_leader();
+// the leader itself has asked may. The term may already have begun here, since any late response can bring it.
+bool Raft::State::considers(const RequestVote& request) const {
+  const bool is_decided = request.term < term() || (request.term == term() && known_leader());
+  return is_decided || request.by_transfer || !config.check_quorum || !hears_leader();
 }
 
 // Figure 2, all servers: a higher term in any message makes this server a follower in that term, without a vote yet.

@@ -75,6 +75,17 @@ TEST(Lease, IsForfeitedForTheRestOfTheTermOnceASuccessorWasAsked) {
   EXPECT_THAT(server.read(2, ReadMode::lease).ready_reads, IsEmpty()) << "the TimeoutNow may still be on its way";
 }
 
+TEST(Lease, KeepsAFollowerFromVotingEvenIfALateResponseHasToldItTheNewTerm) {
+  OneServer server({.id = 1}, 5);
+  server.step(2, AppendEntries{.term = 1});
+  server.step(5, RequestVoteReply{.term = 2, .vote_granted = false, .pre_vote = true});
+  ASSERT_EQ(server.term(), 2U);
+  EXPECT_THAT(sent<RequestVoteReply>(server.step(4, RequestVote{.term = 2})), IsEmpty());
+  server.tick(Config().election_timeout_ticks);
+  EXPECT_THAT(sent<RequestVoteReply>(server.step(4, RequestVote{.term = 2})),
+              ElementsAre(RequestVoteReply{.term = 2, .vote_granted = true}));
+}
+
 TEST(Lease, SwitchedOffAsksEachTime) {
   OneServer server = leader({.id = 1, .pre_vote = false});
   EXPECT_THAT(server.read(1, ReadMode::lease).ready_reads, IsEmpty());

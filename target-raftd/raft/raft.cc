@@ -130,7 +130,7 @@ void Raft::step(Envelope envelope) {
       [&](auto&& message) {
         if constexpr (std::is_same_v<std::decay_t<decltype(message)>, RequestVote>) {
           state_->say_farewell(from);
-          if (!message.pre_vote && !state_->begins_term(message)) {
+          if (!message.pre_vote && !state_->considers(message)) {
             return;
           }
         }

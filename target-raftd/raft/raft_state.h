@@ -106,7 +106,7 @@ struct Raft::State {
   // --- election.cc: leader election (§5.2), its restriction (§5.4.1), PreVote (§9.6), CheckQuorum (§6.2, §4.2.3)
   void reset_election_timer();
   bool hears_leader() const;
-  bool begins_term(const RequestVote& request) const;
+  bool considers(const RequestVote& request) const;
   void observe(Term term);
   bool may_campaign() const;
   void campaign();

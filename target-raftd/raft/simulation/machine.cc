@@ -57,6 +57,7 @@ void Machine::crash() {
   raft_.reset();
   role_ = raft::Role::follower;
   ticks_handing_over_ = 0;
+  lease_watch_ = {};
   log_losses_ = 0;
   store_ = kv::Store();
   applied_ = 0;
@@ -131,6 +132,7 @@ void Machine::after(Time delay, std::function<void()> event) {
 void Machine::tick() {
   after(clock_.until_next_tick(), [this] {
     raft_->tick();
+    lease_watch_.tick();
     const bool handing_over = raft_->status().handing_over_to.has_value();
     ticks_handing_over_ = handing_over ? ticks_handing_over_ + 1 : 0;
     require(ticks_handing_over_ <= 2 * world_.options.election_timeout_ticks, "Transfer Is Given Up",
@@ -143,6 +145,7 @@ void Machine::tick() {
 void Machine::receive(const raft::Envelope& envelope) {
   after(0, [this, envelope] {
     raft_->step(envelope);
+    lease_watch_.received(envelope, raft_->status());
     changed();
   });
 }
@@ -198,6 +201,7 @@ void Machine::take() {
   trace_effects(effects);
   events_.took(*raft_, effects);
   judge().stepped(id_, *raft_, effects);
+  if (world_.options.lease) lease_watch_.check(id_, effects, world_.options.election_timeout_ticks);
   const raft::Status status = raft_->status();
   require(status.log_losses == 0 || world_.statistics.old_copies > 0, "Acknowledged Is Kept",
           "server {} believes that server {} lost entries", id_, status.log_loss.server);

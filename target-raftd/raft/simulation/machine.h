@@ -19,6 +19,7 @@
 #include "target-raftd/raft/simulation/clock.h"
 #include "target-raftd/raft/simulation/disk.h"
 #include "target-raftd/raft/simulation/invariants.h"
+#include "target-raftd/raft/simulation/lease_watch.h"
 #include "target-raftd/raft/simulation/network.h"
 #include "target-raftd/raft/simulation/world.h"
 
@@ -158,6 +159,7 @@ class Machine {
   raft::EventReporter events_;
   raft::Role role_ = raft::Role::follower;
   int ticks_handing_over_ = 0;
+  LeaseWatch lease_watch_;
   std::uint64_t log_losses_ = 0;
   bool take_is_planned_ = false;
 
