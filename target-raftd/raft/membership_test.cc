@@ -83,7 +83,9 @@ TEST(Learner, HearsOfTheOnlyVotersTermOnlyWhenThatIsDurable) {
   }
   EXPECT_EQ(raft.status().role, Role::leader);
   EXPECT_THAT(effects.messages_at_once, IsEmpty());
-  EXPECT_THAT(effects.messages, SizeIs(1));
+  EXPECT_THAT(effects.messages, IsEmpty());
+  raft.durable({effects.entries.back().term, effects.entries.back().index});
+  EXPECT_THAT(sent<AppendEntries>(raft.take_effects(Time(0)), 2), SizeIs(1));
 }
 
 TEST(Learner, NeverCampaigns) {

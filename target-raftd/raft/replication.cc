@@ -46,8 +46,13 @@ Index Raft::State::append(Leader&, EntryKind kind, std::string command) {
 // a follower has answered everything, in a heartbeat of its own: promptly, but never more than one for each answer.
 void Raft::State::replicate(Leader& leader, Time now) {
   begin_round(leader, now);
+  // A learner cannot campaign, so its log must not have a later term than a majority of the voters. Otherwise it would
+  // reject a candidate that holds its uncommitted promotion, and that candidate may be the only one that can win.
+  const bool has_committed_in_term = log.term_at(commit_index) == term();
   for (auto& [server, progress] : leader.peers) {
-    replicate_to(leader, server, progress);
+    if (has_committed_in_term || log.configuration().is_voter(server)) {
+      replicate_to(leader, server, progress);
+    }
   }
   for (auto& [server, farewell] : leader.farewells) {
     replicate_to(leader, server, farewell.progress);

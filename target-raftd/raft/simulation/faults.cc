@@ -238,15 +238,11 @@ void Faults::fail_disk() {
   }
 }
 
-// Not while the voters change. Example: {1, 2, 3} become {1, 2, 3, 5}, but only 3 has that entry, while 5 may have
-// newer entries from 2. Without 2 nobody can win then: 3 needs the vote of 5, which refuses it because of its older
-// log; and 5 takes itself for a learner, so it does not campaign.
 void Faults::lose_disk() {
   Machine& machine = victim();
   const auto in_play = machines_.configurations_in_play();
-  const bool survives = std::ranges::all_of(in_play, [&](const auto& configuration) {
-    return machines_.survives(configuration, machine.id()) && configuration.voters() == in_play.front().voters();
-  });
+  const bool survives = std::ranges::all_of(
+      in_play, [&](const auto& configuration) { return machines_.survives(configuration, machine.id()); });
   if (survives && !machine.lost()) {
     ++world_.statistics.lost_disks;
     note(fmt::format("{} loses its disk", machine.id()));
