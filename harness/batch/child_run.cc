@@ -3,14 +3,12 @@
 #include <fmt/format.h>
 
 #include <sys/resource.h>
-#include <boost/describe/class.hpp>
-#include <boost/json.hpp>
 
 #include "harness/batch/import/target_binary.h"
 #include "harness/record/directory/test_files.h"
+#include "harness/record/results/stored_json.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/spec/schema/config_error.h"
-#include "harness/text/escape.h"
 
 namespace ordeal::harness {
 
@@ -45,10 +43,9 @@ std::optional<RunOutcome> ChildRun::outcome() {
   const std::chrono::microseconds cpu_before = cpu_time_of_reaped_children();
   const std::optional<int> status = process_.wait_status();
   if (!status) return std::nullopt;
-  boost::system::error_code ignored;  // a child that was killed has printed nothing
-  const auto failure =
-      boost::json::try_value_to<Failure>(boost::json::parse(failure_.read_at(0, failure_.size()), ignored));
-  RunOutcome outcome = classify_run(directory_, *status, failure ? *failure : Failure());
+  // A child that was killed has printed nothing.
+  const Failure failure = try_from_json<Failure>(failure_.read_at(0, failure_.size())).value_or(Failure());
+  RunOutcome outcome = classify_run(directory_, *status, failure);
   outcome.cpu = cpu_time_of_reaped_children() - cpu_before;
   return outcome;
 }
@@ -63,9 +60,7 @@ int run_as_child(RunOptions options) {
     test.build = target_binary(test.build, test.target.target);
     return run_test(test, options).exit_code;
   });
-  Failure failure = last_failure();
-  failure.message = valid_utf8(failure.message);
-  if (!failure.message.empty()) fmt::print("{}\n", boost::json::serialize(boost::json::value_from(failure)));
+  if (const Failure failure = last_failure(); !failure.message.empty()) fmt::print("{}", to_json_line(failure));
   return code;
 }
 

@@ -25,7 +25,7 @@ harness_library(record
     logs/crash_lines.cc logs/log_alarms.cc logs/log_excerpt.cc logs/log_limit.cc logs/log_tail.cc logs/log_template.cc
     logs/log_time.cc logs/repeated_line.cc logs/sanitizer_reports.cc logs/sdk_assertions.cc logs/timed_log.cc
     redaction/credentials.cc redaction/printable.cc redaction/secrets.cc
-    results/accesses.cc results/rate.cc results/results.cc results/results_json_read.cc results/results_json_write.cc
+    results/accesses.cc results/rate.cc results/results.cc results/results_json.cc results/stored_json.cc
     results/progress_history.cc results/role_history.cc results/run_samples.cc results/witness_json.cc results/witness_text.cc
   BUSY
     events/exchange_log.cc events/recorder.cc
@@ -33,9 +33,6 @@ harness_library(record
     history/open_bytes.cc history/open_sink.cc history/raw_bytes.cc
     logs/raft_line.cc
   LINK harness_spec checker_pipeline nemesis_inject simulator ${ZSTD_LIBRARY} ${LibArchive_LIBRARIES})
-# Boost.JSON 1.81 cannot read a std::map if another source of the group has included Boost.Range first.
-set_source_files_properties(directory/simulation_file.cc directory/test_files.cc DIRECTORY ..
-                            PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 ordeal_test(harness_record_test PART_OF harness_test
   SOURCES

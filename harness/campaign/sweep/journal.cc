@@ -3,11 +3,11 @@
 #include <fcntl.h>
 #include <sys/file.h>
 
-#include <boost/json.hpp>
 #include <fstream>
 #include <system_error>
 
 #include "harness/record/directory/points_file.h"
+#include "harness/record/results/results_fields.h"
 #include "harness/text/terminal_text.h"
 #include "os/log.h"
 
@@ -40,8 +40,7 @@ SweepJournal::SweepJournal(const std::filesystem::path& file, bool resumes, Buil
     if (other.extension() != file.extension() || (other != file && !is_current(other))) continue;
     std::ifstream lines(other);
     for (std::string line; std::getline(lines, line);) {
-      boost::system::error_code ignored;
-      const auto result = boost::json::try_value_to<SweepResult>(boost::json::parse(line, ignored));
+      const auto result = try_from_json<SweepResult>(line);
       if (result && !result->is(RunStatus::harness_failure)) keep(*result);
     }
   }
@@ -70,7 +69,7 @@ void SweepJournal::add(const SweepResult& result, const RunDirectory& run) {
   build_.add_run(run, identity_file_);
   keep(result);
   repeats_.erase(result.key);
-  if (!file_.write_at(file_.size(), boost::json::serialize(boost::json::value_from(result)) + '\n'))
+  if (!file_.write_at(file_.size(), to_json_line(result)))
     throw std::system_error(errno, std::generic_category(), "cannot write the journal of the sweep");
 }
 

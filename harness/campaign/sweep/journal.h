@@ -17,8 +17,8 @@
 namespace ordeal::harness {
 
 struct SweepResult {
-  std::string key{};  // of the attempt
-  int status = 0;     // a RunStatus
+  std::string key{};                                          // of the attempt
+  int status = static_cast<int>(RunStatus::harness_failure);  // a line without one is no pass
   std::string reason{}, fingerprint{};
   std::string run{};                     // the directory of a failure, beside the journal; empty: it is not there
   std::vector<nemesis::Point> points{};  // of a survey

@@ -109,8 +109,9 @@ std::vector<NodeStart> load_starts(const fs::path& run) {
   for (const fs::directory_entry& node : fs::directory_iterator(run / "nodes", no_nodes)) {
     std::ifstream file(node.path() / starts_file);
     for (std::string line; std::getline(file, line);) {
-      auto start = node_start_from_json(line);
-      if (start && start->node == node.path().filename().native()) starts.push_back(std::move(*start));
+      auto start = try_from_json<NodeStart>(line);
+      if (start && !start->command.empty() && start->node == node.path().filename().native())
+        starts.push_back(std::move(*start));
     }
   }
   std::ranges::sort(starts, {}, &NodeStart::time);

@@ -66,7 +66,8 @@ std::vector<OperationExchanges> load_exchanges(const std::filesystem::path& run)
   std::vector<OperationExchanges> operations;
   std::ifstream file(run / exchanges_file_name);
   for (std::string line; std::getline(file, line);) {
-    if (auto operation = exchanges_from_json(line)) operations.push_back(std::move(*operation));
+    auto operation = try_from_json<OperationExchanges>(line);
+    if (operation && !operation->events.empty()) operations.push_back(std::move(*operation));
   }
   return operations;
 }

@@ -1,17 +1,17 @@
 #include "harness/record/directory/points_file.h"
 
-#include <boost/json.hpp>
+#include "harness/record/results/stored_json.h"
 
 namespace ordeal::harness {
 
 void write_points(const RunDirectory& directory, const std::vector<nemesis::Point>& points) {
-  write_file(directory.path() / points_file, boost::json::serialize(boost::json::value_from(points)) + '\n');
+  write_file(directory.path() / points_file, to_json_line(points));
 }
 
 std::optional<std::vector<nemesis::Point>> read_points(const RunDirectory& directory) {
   if (!exists(directory.path() / points_file)) return std::nullopt;
-  return boost::json::value_to<std::vector<nemesis::Point>>(
-      boost::json::parse(read_file(directory.path() / points_file)));
+  const std::filesystem::path file = directory.path() / points_file;
+  return from_json<std::vector<nemesis::Point>>(read_file(file), {file, "repeat the run"});
 }
 
 }  // namespace ordeal::harness

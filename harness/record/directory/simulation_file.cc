@@ -2,13 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <boost/describe/class.hpp>
-#include <boost/json.hpp>
 #include <fstream>
 
 #include "harness/record/history/open_bytes.h"
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/redaction/printable.h"
+#include "harness/record/results/stored_json.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/text/sha256.h"
 #include "simulator/supervisor/simulate.h"
@@ -101,15 +100,11 @@ bool is_simulated(const RunDirectory& folder) {
 }
 
 std::string to_json(const SimulationRecord& record) {
-  return boost::json::serialize(boost::json::value_from(record)) + "\n";
+  return to_json_line(record, {.keeps_bytes = true});
 }
 
 SimulationRecord read_simulation(const fs::path& file) {
-  boost::system::error_code error;
-  const auto record = boost::json::try_value_to<SimulationRecord>(boost::json::parse(read_file(file), error));
-  if (record) return *record;
-  throw ConfigError(fmt::format("{}: the file is damaged: {}; repeat the run with the command in its report",
-                                file.string(), (error ? error : record.error()).message()));
+  return from_json<SimulationRecord>(read_file(file), {file, "repeat the run with the command in its report"});
 }
 
 std::map<std::string, std::string> hash_run_files(const RunDirectory& folder) {

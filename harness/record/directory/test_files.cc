@@ -2,9 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <boost/describe/class.hpp>
-#include <boost/json.hpp>
-
+#include "harness/record/results/stored_json.h"
 #include "harness/spec/generate/from_plan.h"
 #include "harness/spec/plan/schedule_file.h"
 #include "harness/spec/schema/config_error.h"
@@ -28,14 +26,7 @@ namespace {
 
 std::optional<TestManifest> read_test_manifest(const std::filesystem::path& file) {
   if (!exists(file)) return std::nullopt;
-  boost::json::parse_options options;
-  options.allow_invalid_utf8 = true;  // a path may hold any bytes
-  boost::system::error_code error;
-  const auto manifest =
-      boost::json::try_value_to<TestManifest>(boost::json::parse(read_file(file), error, {}, options));
-  if (manifest) return *manifest;
-  throw ConfigError(fmt::format("{}: the file is damaged: {}; remove it, since a replay can do without it",
-                                file.string(), (error ? error : manifest.error()).message()));
+  return from_json<TestManifest>(read_file(file), {file, "remove the file, since a replay can do without it"});
 }
 
 }  // namespace
@@ -61,7 +52,7 @@ void write_test(const Test& test, const RunDirectory& directory) {
     write_file(directory.scenario(), test.listing);
   }
   const TestManifest manifest{test.build, test.command, test.clock, test.policy};
-  write_file(directory.test(), boost::json::serialize(boost::json::value_from(manifest)) + "\n");
+  write_file(directory.test(), to_json_line(manifest, {.keeps_bytes = true}));
 }
 
 Test read_test(const RunDirectory& directory, const std::function<void(Target&)>& inspect) {

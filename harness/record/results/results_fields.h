@@ -1,16 +1,10 @@
 // The fields of results.json (results_json.h) and of the events that the harness records
-// (harness/record/events/run_events.h), in the order of the file. A field has the name of its member, plus "_ns" for a
-// duration. Released names must not change, so a renamed member needs an entry in stored_name(). Any thread.
+// (harness/record/events/run_events.h), in the order of the file. Any thread.
 
 #pragma once
 
-#include <boost/describe/class.hpp>
-#include <boost/describe/members.hpp>
-#include <boost/mp11/algorithm.hpp>
-#include <string>
-#include <type_traits>
-
 #include "harness/record/results/results.h"
+#include "harness/record/results/stored_json.h"
 
 namespace ordeal::checker {
 
@@ -43,20 +37,5 @@ BOOST_DESCRIBE_STRUCT(Results, (),
                        ended, findings, other_keys, operations, errors, latencies, longest_stall, faults, exits,
                        suspects, seen_online, frozen, build, coverage, fingerprint, overloaded, leader_inferred_from,
                        last_step_line, firewall, broken_rule, other_fingerprints, missing, title, outage))
-
-inline std::string stored_name(const std::string& member, bool is_duration) {
-  if (member == "latencies") return "latencies_of_ok";
-  if (member == "a_minute") return "situations_a_minute";
-  return is_duration ? member + "_ns" : member;
-}
-
-// Calls field("name", &T::member) for each field.
-template <typename T>
-void for_each_field(auto&& field) {
-  boost::mp11::mp_for_each<boost::describe::describe_members<T, boost::describe::mod_public>>([&](auto member) {
-    constexpr bool is_duration = std::is_same_v<decltype(member.pointer), std::chrono::nanoseconds T::* const>;
-    field(stored_name(member.name, is_duration).c_str(), member.pointer);
-  });
-}
 
 }  // namespace ordeal::harness

@@ -15,10 +15,7 @@ namespace ordeal::harness {
 
 std::string to_json(const Results& results);
 
-// The inverse. `file` is only named in errors. Throws ConfigError reading `FILE: PLACE: what is wrong; what would be
-// right`, where PLACE is a path such as findings[0].verdict, or line:column where the text is no JSON at all. Files of
-// other versions are read, too: a field that is not known is passed over, and one that is missing keeps its default.
-// Only a verdict must be there.
+// The inverse. `file` is only named in errors. Throws like from_json() in stored_json.h.
 Results results_from_json(std::string_view json, const std::string& file);
 
 }  // namespace ordeal::harness

@@ -4,9 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <boost/describe/class.hpp>
-#include <boost/json.hpp>
 
+#include "harness/record/results/stored_json.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
@@ -121,12 +120,11 @@ std::string curve_text(const CausalityCurve& curve, const std::vector<RunEvent>&
 }
 
 std::string to_json(const Causality& causality) {
-  return boost::json::serialize(boost::json::value_from(causality)) + "\n";
+  return to_json_line(causality);
 }
 
 Causality causality_from_json(std::string_view json) {
-  boost::system::error_code error;
-  auto causality = boost::json::try_value_to<Causality>(boost::json::parse(json, error));
+  auto causality = try_from_json<Causality>(json);
   if (!causality) return {};
   std::erase_if(causality->curve, [](const CurvePoint& point) { return point.rate.runs <= 0 || point.time_ns < 0; });
   return *causality;

@@ -4,10 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <boost/describe.hpp>
-#include <boost/json.hpp>
 
-#include "harness/spec/schema/config_error.h"
+#include "harness/record/results/stored_json.h"
 
 namespace ordeal::harness {
 
@@ -89,15 +87,11 @@ std::vector<std::string> experiment_sentences(const Experiments& experiments) {
 }
 
 std::string to_json(const Experiments& experiments) {
-  return boost::json::serialize(boost::json::value_from(experiments)) + "\n";
+  return to_json_line(experiments);
 }
 
 Experiments experiments_from_json(std::string_view json, const std::string& file) {
-  boost::system::error_code error;
-  const auto experiments = boost::json::try_value_to<Experiments>(boost::json::parse(json, error));
-  if (experiments) return *experiments;
-  throw ConfigError(fmt::format("{}: cannot read the experiments: {}; remove the file, or run `ordeal explain RUN`",
-                                file, (error ? error : experiments.error()).message()));
+  return from_json<Experiments>(json, {file, "remove the file, or run `ordeal explain RUN`"});
 }
 
 }  // namespace ordeal::harness
