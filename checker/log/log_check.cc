@@ -216,7 +216,7 @@ class LogCheck final : public ObjectCheck {
     for (const LogAccess& access : log_accesses(event)) {
       is_empty_poll &= access.records.empty();
       if (!access.is_send) poll(access, client, operation, event.type == EventType::fail);
-      if (access.is_send && is_ok) acknowledge(access, client, operation);
+      if (access.is_send && event.type != EventType::fail) order_send(access, client, operation, is_ok);
     }
     // Only the first one after a send matters.
     if (is_empty_poll && !event.key && std::exchange(client.last_empty_poll, client.call) <= last_send_) {
@@ -255,12 +255,16 @@ class LogCheck final : public ObjectCheck {
     std::erase_if(client.sent, is_dropped);
   }
 
-  void acknowledge(const LogAccess& access, Client& client, OperationPlace operation) {
+  // An indeterminate send follows the producer's earlier sends, but may land after its later ones.
+  void order_send(const LogAccess& access, Client& client, OperationPlace operation, bool is_acknowledged) {
     Log& log = logs_[access.key];
     const auto& [offset, value] = access.records.front();
-    const Record& record = offset ? place(log, access.key, *value, {*offset, operation}) : entry_of(log, *value).second;
+    if (!value) return;
+    const Record& record =
+        offset && is_acknowledged ? place(log, access.key, *value, {*offset, operation}) : entry_of(log, *value).second;
     if (!has_happened(record.send)) return;
-    const Record* previous = std::exchange(client.sent[access.key], &record);
+    const Record*& last = client.sent[access.key];
+    const Record* previous = is_acknowledged ? std::exchange(last, &record) : last;
     if (previous == nullptr) return;
     if (previous->placed.offset < 0 || record.placed.offset < 0) log.successive_sends.emplace_back(previous, &record);
     if (auto violation = compare_sends(access.key, *previous, record)) report(LogAnomaly::send_order, *violation);

@@ -81,6 +81,8 @@ TEST(LogCheck, NamesEachAnomalyWithAtMostThreeOperationsAndAcceptsItsLegalTwin) 
       {{a, c, with_failure(first), last}, Verdict::invalid, "lost record"},
       {{a, b, c, first, with_failure(jepsen_other("assign", {"y"})), last, all}, Verdict::invalid, "poll skip"},
       {{jepsen_send(-1, 11), a, c, all}, Verdict::invalid, "nonmonotonic send"},
+      {{b, jepsen_send(-1, 10, info), jepsen_poll({{0, 10}, {1, 11}})}, Verdict::invalid, "nonmonotonic send"},
+      {{jepsen_send(-1, 11, info), a, jepsen_poll({{0, 10}, {1, 11}})}, Verdict::valid, "2 of 2"},
       {{a, jepsen_send(-1, 11), c, all}, Verdict::valid, "3 of 3"},
       {{first, a}, Verdict::invalid, "before it was sent"},
       {{a, jepsen_send(0, 11), jepsen_other("txn", List(1, List(1, "poll")))},
