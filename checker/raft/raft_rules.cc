@@ -32,6 +32,7 @@ class ServerComparison {
       check_beginning(number, term);
       check_commits(number, term);
       check_committed_entries(term);
+      note_inherited_entries(number, term);
     }
     for (const RaftFacts::Removal& removal : facts_.removals) check_removal(removal);
   }
@@ -207,6 +208,18 @@ class ServerComparison {
       committed_ = &*term.last_committed;
   }
 
+  // A leader that commits an entry of its own term also commits the entries of earlier terms that precede it.
+  void note_inherited_entries(std::uint64_t number, const Term& term) {
+    const auto own = std::ranges::find(term.commits, number, [](const Decision& one) { return one.entry.term; });
+    if (own == term.commits.end()) return;
+    for (const Term* child = &term; child->parent;) {
+      const EntryId last = child->parent->id;
+      const auto older = facts_.terms.find(last.term);
+      if (!inherited_.try_emplace(last.term, last.index, &*own).second || older == facts_.terms.end()) return;
+      child = &older->second;
+    }
+  }
+
   // An entry that only a later term commits may be removed before that (Figure 8 of the Raft paper).
   void check_removal(const RaftFacts::Removal& removal) {
     const RaftRule rule = removal.by_restart ? RaftRule::persistent_state : RaftRule::truncation_rule;
@@ -217,6 +230,10 @@ class ServerComparison {
     const auto found =
         std::ranges::lower_bound(commits, entry.index, {}, [](const auto& one) { return one.entry.index; });
     if (found != commits.end() && found->entry.index >= entry.index) commit = found->origin;
+    if (const auto inherited = inherited_.find(entry.term); !commit && inherited != inherited_.end()) {
+      const auto& [last_index, by] = inherited->second;
+      if (entry.index <= last_index && by->entry.term <= removal.origin.term) commit = by->origin;
+    }
     if (!commit) return;
     facts_.report(rule, {entry.index, removal.origin.term}, {*commit, removal.origin},
                   "{} stored entry {} of term {}, which {} committed, and then {} it", facts_.node(removal.origin),
@@ -225,6 +242,8 @@ class ServerComparison {
 
   RaftFacts& facts_;
   std::map<std::string, Server*> by_name_;
+  // By term: its last entry that a later leader has committed, and that commit.
+  std::map<std::uint64_t, std::pair<std::uint64_t, const Decision*>> inherited_;
   // The highest index of the terms so far:
   const Decision* decided_ = nullptr;  // that a leader has committed
   const Entry* committed_ = nullptr;   // that any server has treated as committed
