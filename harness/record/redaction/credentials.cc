@@ -51,15 +51,15 @@ class BytePattern {
 };
 
 constexpr const char* credential_name_pattern =
-    R"((?i:(?:[\w.-]*(?:(?:password|passwd|passphrase|(?-i:SECRET|TOKEN|API_KEY))(?:[-_.][a-z0-9]+){0,2}|)"
+    R"((?i:(?:[\w.-]*(?:(?:passwords?|passwd|passphrases?|(?-i:(?:SECRET|TOKEN|API_KEY)S?))(?:[-_.][a-z0-9]+){0,2}|)"
     R"((?:require|store|key|db|root|admin|ssh)pass|(?-i:[a-z]Pass)|)"
     R"([-_.](?:pass|pwd?)|(?:master|cli_)auth|secret|token|cookie|authorization|bearer|credentials?|)"
-    R"((?:api|access|secret|private|master|encryption|signing|auth|license|account|shared|admin|app)[-_.]?key)|)"
+    R"((?:api|access|secret|private|master|encryption|signing|auth|license|account|shared|admin|app)[-_.]?(?:keys?|tokens|secrets))|)"
     R"((?:\b|\\n)(?:pass|pw|x-[\w-]*(?:key|auth)))(?:[-_.]?(?:base|hash|value|\d+))?))";
 
 bool is_credential_name(std::string_view name) {
   static const BytePattern credential(credential_name_pattern);
-  static const BytePattern toggle(R"((?i)-*(no|skip|use|ask|allow|enable|disable|without|max|min)[-_].*)");
+  static const BytePattern toggle(R"((?i)-*(no|skip|use|ask|allow|enable|disable|without|max|min|num)[-_].*)");
   static const BytePattern property(
       R"((?i).*(pass\w*|secret|token|key)[-_.](\w+[-_.])?(file|path|dir|ur[il]|env|stdin|command|name|type|mode|method|format|policy|)"
       R"(class|provider|plugin|algorithm|encryption|length|size|count|rate|limit|cost|rounds|iterations|ttl|timeout|)"

@@ -27,6 +27,9 @@ TEST(Redaction, HidesUndeclaredCredentials) {
                                  "curl -u me:abc n1",
                                  "AUTH me abc",
                                  "DB_PASSWORD_ADMIN=abc",
+                                 "API_TOKENS=abc",
+                                 "--api-keys=abc",
+                                 "passwords: abc",
                                  "password: >-\n  abc\nport: 1",
                                  "token:\n  abc\n",
                                  "<name>ssl.password</name><value>abc</value>",
@@ -38,11 +41,11 @@ TEST(Redaction, HidesUndeclaredCredentials) {
 }
 
 TEST(Redaction, KeepsOtherSettings) {
-  for (const char* text :
-       {"--no-password db --token-ttl=5 http://n1:80", "--auth-token=simple --password --verbose",
-        "authorization: enabled", "--secret /etc/key --private-key tls/key.pem", "bypass=all",
-        "password_encryption=md5 SECRET_NAME=db", "secret:\n  name: db", "--password=${password} --token $TOKEN",
-        "vault token create", "GET /token HTTP/1.1", "# the password is optional", "proxy_pass http://n1;"})
+  for (const char* text : {"--no-password db --token-ttl=5 http://n1:80", "--auth-token=simple --password --verbose",
+                           "authorization: enabled", "--secret /etc/key --private-key tls/key.pem", "bypass=all",
+                           "password_encryption=md5 SECRET_NAME=db", "num_tokens: 256 NUM_TOKENS=256",
+                           "secret:\n  name: db", "--password=${password} --token $TOKEN", "vault token create",
+                           "GET /token HTTP/1.1", "# the password is optional", "proxy_pass http://n1;"})
     EXPECT_EQ(without_credentials(text), text);
 }
 
