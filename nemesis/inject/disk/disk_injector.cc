@@ -217,7 +217,7 @@ void DiskInjector::lose(const Node& node, bool torn, std::uint64_t draw, Finding
   findings.count("writes_dropped", losses.writes);
   findings.count("writes_torn", losses.torn);
   findings.count("names_dropped", losses.names);
-  if (losses.is_untracked) findings.count("nodes_untracked", 1);
+  if (losses.is_untracked || losses.has_kept_changes) findings.count("nodes_untracked", 1);
   if (!losses.not_compared.empty()) findings.count("files_untracked", std::ssize(losses.not_compared));
   if (losses.files > 0 || losses.names > 0) {
     findings.saw_effect();

@@ -33,11 +33,29 @@ bool MappedCopy::synced(const os::Descriptor& file, std::uint64_t from, std::uin
   for (const ByteRange& range : written_& ByteRange(from, to))  // these pages may have become holes
     erase_pages(pages_, range.lower(), range.upper());
   written_ -= ByteRange(from, to);
+  static const std::string zeros(page_bytes(), '\0');
+  std::uint64_t visited = 0;
+  const auto fits = [&] { return bytes() <= max_bytes && visited <= max_bytes_with_zeros; };
   visit_data_pages(file, from, std::min(to, file.size()), [&](std::uint64_t offset, std::string_view page) {
-    pages_[offset] = page;
-    return bytes() <= max_bytes;
+    visited += page.size();
+    if (page == zeros) {
+      pages_.erase(offset);
+    } else {
+      pages_[offset] = page;
+    }
+    return fits();
   });
-  return bytes() <= max_bytes;
+  return fits();
+}
+
+std::optional<std::size_t> digest_of_mapped(const os::Descriptor& file) {
+  std::size_t digest = 0;
+  std::uint64_t visited = 0;
+  visit_data_pages(file, 0, file.size(), [&](std::uint64_t offset, std::string_view page) {
+    digest += std::hash<std::string_view>()(page) * (2 * offset + 1);
+    return (visited += page.size()) <= MappedCopy::max_bytes_with_zeros;
+  });
+  return visited <= MappedCopy::max_bytes_with_zeros ? std::optional(digest) : std::nullopt;
 }
 
 void MappedCopy::exclude(std::uint64_t from, std::uint64_t to, bool is_durable) {

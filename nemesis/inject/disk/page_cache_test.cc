@@ -185,22 +185,30 @@ TEST_F(PageCacheTest, AProgramThatWasWrittenThroughAMappingOutsideCanBeExecuted)
   EXPECT_EQ(status, 0);
 }
 
-TEST_F(PageCacheTest, ATornPowerFailureKeepsTheFirstMappedPages) {
+TEST_F(PageCacheTest, ATornPowerFailureKeepsTheFirstMappedPagesOrAllButOne) {
   std::set<std::string> seen;
-  for (std::uint64_t seed = 0; seed < 16; ++seed) {
+  for (std::uint64_t seed = 0; seed < 32; ++seed) {
     create_file();
     start([] { PagedFile().store(0, 'n'), PagedFile().store(1, 'n'); });
     end();
     disk_->lose(/*torn=*/true, seed);
     seen.insert(first_bytes_of_pages());
   }
-  EXPECT_THAT(seen, ::testing::ElementsAre("nn", "no", "oo"));
+  EXPECT_THAT(seen, ::testing::ElementsAre("nn", "no", "on", "oo"));
 }
 
 TEST_F(PageCacheTest, AMappedFileThatIsTooLargeLosesNothingAndIsNamed) {
   std::ofstream(root_ / "data/paged") << std::string(MappedCopy::max_bytes + 1, 'o');
   start([] { PagedFile().store(0, 'n'); });
-  EXPECT_EQ(power_failure(), UndoLog::Losses{.not_compared = {"paged"}});
+  EXPECT_EQ(power_failure(), (UndoLog::Losses{.not_compared = {"paged"}, .has_kept_changes = true}));
+  start([] { PagedFile().store(0, 'n'); });
+  EXPECT_EQ(power_failure(), UndoLog::Losses{.not_compared = {"paged"}}) << "the file is unchanged";
+}
+
+TEST_F(PageCacheTest, ZerosWithWhichAMappedFileWasPreallocatedDoNotMakeItTooLarge) {
+  std::ofstream(root_ / "data/paged") << std::string(MappedCopy::max_bytes + 1, '\0');
+  start([] { PagedFile().store(0, 'n'); });
+  EXPECT_EQ(power_failure().writes, 1);
 }
 
 TEST_F(PageCacheTest, ARepeatedSyncSavesOnlyThePagesThatWereWrittenAgain) {

@@ -36,6 +36,25 @@ bool write_zeros(const os::Descriptor& file, std::uint64_t from, std::uint64_t t
   return true;
 }
 
+// Either a prefix of the writes survives, or all but one page. Only the latter shows a missing barrier.
+UnsyncedWrites::Undone tear_writes(Draw& tear, const UnsyncedWrites& writes, std::uint64_t size) {
+  if (const std::vector<std::uint64_t> pages = writes.pages_in_place(page_bytes()); !pages.empty() && tear.heads()) {
+    const std::uint64_t missing = tear.one_of(pages);
+    return writes.undo_page(size, missing, missing + page_bytes());
+  }
+  const std::size_t kept = tear.below(writes.count() + 1);
+  const bool loses_any = kept < writes.count();
+  return writes.undo(size, kept, loses_any ? writes.boundary(kept, tear.below(writes.boundaries_of(kept) + 1)) : 0);
+}
+
+// The same for mapped pages, in the order of their offsets. Leaves the pages that are lost.
+void tear_mapped_pages(Draw& tear, Pages& pages) {
+  const bool loses_one = tear.heads();
+  const std::size_t kept = tear.below(pages.size() + (loses_one ? 0 : 1));
+  pages.erase(pages.begin(), std::next(pages.begin(), static_cast<std::ptrdiff_t>(kept)));
+  if (loses_one) pages.erase(std::next(pages.begin()), pages.end());
+}
+
 }  // namespace
 
 UndoLog::UndoLog(fs::path folder, fs::path stash, bool journaled)
@@ -94,7 +113,9 @@ void UndoLog::File::before_change(std::uint64_t from, std::uint64_t to, bool is_
 }
 
 void UndoLog::File::update_copy(std::uint64_t from, std::uint64_t to) {
-  if (copy && !copy->synced(descriptor, from, to)) copy.reset();
+  if (!copy || copy->synced(descriptor, from, to)) return;
+  copy.reset();
+  if (from == 0 && to == no_end) digest = digest_of_mapped(descriptor);
 }
 
 void UndoLog::before_mapping(const Inode& inode) {
@@ -109,7 +130,10 @@ void UndoLog::before_mapping(const Inode& inode) {
     ++copies;
     bytes += other.copy->bytes();
   }
-  if (copies >= max_copied_files || bytes >= max_copied_bytes) return;
+  if (copies >= max_copied_files || bytes >= max_copied_bytes) {
+    file.digest = digest_of_mapped(file.descriptor);
+    return;
+  }
   posix_fadvise(file.descriptor.get(), 0, 0, POSIX_FADV_RANDOM);  // read-ahead turns preallocated space into data
   file.copy.emplace();
   file.update_copy(0, no_end);
@@ -269,6 +293,7 @@ void UndoLog::take_back_moved_in(Draw* tear, Clock::time_point failed, Losses& l
     } else if (const File& read_only = files_.at(inode);
                !read_only.copy || !read_only.copy->synced_pages(read_only.descriptor).empty()) {
       losses.not_compared.push_back(name_below(folder_.native(), path.native()));
+      losses.has_kept_changes = true;
     }
   }
 }
@@ -277,19 +302,18 @@ void UndoLog::take_back_moved_in(Draw* tear, Clock::time_point failed, Losses& l
 // counts as one write of unknown age.
 void UndoLog::take_back(const File& file, Draw* tear, Clock::time_point failed, Losses& losses) const {
   Pages pages = file.copy ? file.copy->synced_pages(file.descriptor) : file.dropped;
-  if (tear != nullptr && file.copy && !pages.empty())
-    pages.erase(pages.begin(), std::next(pages.begin(), static_cast<std::ptrdiff_t>(tear->below(pages.size() + 1))));
+  if (tear != nullptr && file.copy && !pages.empty()) tear_mapped_pages(*tear, pages);
   const std::int64_t bytes_of_pages = restore(file, pages);
   UnsyncedWrites::Undone undone;
   if (const UnsyncedWrites& writes = file.writes; !writes.empty()) {
-    const std::size_t kept = tear != nullptr ? tear->below(writes.count() + 1) : 0;
-    std::uint64_t torn_at = 0;  // 0: nothing of the first lost write is kept
-    if (tear != nullptr && kept < writes.count())
-      torn_at = writes.boundary(kept, tear->below(writes.boundaries_of(kept) + 1));
-    undone = writes.undo(file.descriptor.size(), kept, torn_at);
+    const std::uint64_t size = file.descriptor.size();
+    undone = tear != nullptr ? tear_writes(*tear, writes, size) : writes.undo(size, 0, 0);
     restore(file, undone);
   }
-  if (file.is_mapped && !file.copy) losses.not_compared.push_back(name_of(file));
+  if (file.is_mapped && !file.copy) {
+    losses.not_compared.push_back(name_of(file));
+    losses.has_kept_changes |= !file.digest || file.digest != digest_of_mapped(file.descriptor);
+  }
   if (!file.is_mapped && bytes_of_pages > 0) losses.never_rewritten.push_back(name_of(file));
   const bool has_age = undone.writes + undone.torn > 0;
   if (!has_age && bytes_of_pages == 0) return;

@@ -52,6 +52,7 @@ class UndoLog {
     std::vector<std::string> never_rewritten{};  // the files that lost pages because of drop_pages()
     std::vector<std::string> not_compared{};     // mapped files beyond the limits, whose mapped writes have survived
     bool is_untracked = false;                   // the log has missed changes, which have survived
+    bool has_kept_changes = false;               // one of `not_compared` may have changed since it was synced
     bool operator==(const Losses&) const = default;
   };
 
@@ -99,8 +100,8 @@ class UndoLog {
   void forget();  // call it when the folder was emptied
 
   // Undoes everything that was not synced. `torn`: some of the last writes may have reached the disk, and the last of
-  // these only in part, up to the end of a sector; likewise the first changes of names. The node must not run.
-  // `failed`: when the power failed, from which the age of each loss is counted.
+  // these only in part, up to the end of a sector, or all but one page of a file; likewise the first changes of names.
+  // The node must not run. `failed`: when the power failed, from which the age of each loss is counted.
   Losses lose(bool torn, std::uint64_t draw, Clock::time_point failed = Clock::now());
 
  private:
@@ -115,6 +116,7 @@ class UndoLog {
     bool is_mapped = false, is_outside = false;
     bool was_mapped_without_name = false;  // so it may be linked in later
     std::optional<MappedCopy> copy{};      // of a mapped file within the limits
+    std::optional<std::size_t> digest{};   // of a mapped file beyond them, at the time when its tracking ended
 
     void before_change(std::uint64_t from, std::uint64_t to, bool is_durable);
     void update_copy(std::uint64_t from, std::uint64_t to);

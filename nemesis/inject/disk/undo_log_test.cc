@@ -207,6 +207,24 @@ TEST_F(UndoLogTest, ATornWriteKeepsSectorsFromItsBeginning) {
   EXPECT_EQ(sizes, (std::set<std::size_t>{100, 512, 1024, 1536, 1600}));
 }
 
+TEST_F(UndoLogTest, ATornPowerFailureReordersPagesThatWereOverwrittenButNoneThatWereAppended) {
+  const std::size_t page = page_bytes();
+  for (const bool appends : {false, true}) {
+    std::set<std::string> seen;
+    for (std::uint64_t draw = 0; draw < 100; ++draw) {
+      create_durably("a", std::string(appends ? 0 : 2 * page, 'o'));
+      write("a", 0, std::string(page, 'n'));
+      write("a", page, "n");
+      log_->lose(true, draw);
+      const std::string bytes = contents().substr(2) + std::string(2 * page, 'o');
+      seen.insert({bytes[0], bytes[page]});
+      fs::remove(path("a"));
+    }
+    EXPECT_EQ(seen,
+              appends ? (std::set<std::string>{"nn", "no", "oo"}) : (std::set<std::string>{"nn", "no", "on", "oo"}));
+  }
+}
+
 // When a write is announced, the log reads the length of the file. It cannot tell whether a durable write that is under
 // way has already changed it.
 TEST_F(UndoLogTest, ADurableWriteStaysThoughAnotherOneWasToldWhileItWasUnderWay) {

@@ -108,6 +108,35 @@ UnsyncedWrites::Undone UnsyncedWrites::undo(std::uint64_t size, std::size_t kept
   return result;
 }
 
+std::vector<std::uint64_t> UnsyncedWrites::pages_in_place(std::uint64_t page) const {
+  Ranges changed;
+  for (const Write& write : writes_) {
+    if (write.resizes || write.punches) return {};
+    changed += Ranges::interval_type(write.offset / page, (write.offset + write.length - 1) / page + 1);
+  }
+  std::vector<std::uint64_t> pages;
+  if (boost::icl::length(changed) < 2) return pages;
+  for (const auto& range : changed) {
+    for (std::uint64_t number = range.lower(); number < std::min(range.upper(), writes_.front().size / page); ++number)
+      pages.push_back(number * page);
+  }
+  return pages;
+}
+
+UnsyncedWrites::Undone UnsyncedWrites::undo_page(std::uint64_t size, std::uint64_t begin, std::uint64_t end) const {
+  const Undone all = undo(size, 0, 0);
+  Undone result{.size = size, .oldest = all.oldest};
+  for (const Piece& piece : all.pieces) {
+    const std::uint64_t from = std::max(begin, piece.offset), to = std::min(end, piece.offset + piece.length);
+    if (from >= to) continue;
+    const std::size_t skipped = std::min<std::uint64_t>(from - piece.offset, piece.bytes.size());
+    result.pieces.push_back({from, to - from, piece.bytes.substr(skipped, to - from)});
+    ++(to - from < piece.length ? result.torn : result.writes);
+    result.bytes += static_cast<std::int64_t>(to - from);
+  }
+  return result;
+}
+
 std::vector<UnsyncedWrites::Piece> UnsyncedWrites::dropped(Mark failed, std::uint64_t page) const {
   std::vector<Piece> pieces;
   Ranges touched;

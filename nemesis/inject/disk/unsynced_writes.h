@@ -63,6 +63,11 @@ class UnsyncedWrites {
   };
   Undone undo(std::uint64_t size, std::size_t kept, std::uint64_t torn_at) const;
 
+  // The kernel writes pages back in any order. These are the changed pages that may be missing while all others have
+  // reached the disk. Appended bytes are not among them, since file systems store a new length only after the data.
+  std::vector<std::uint64_t> pages_in_place(std::uint64_t page) const;
+  Undone undo_page(std::uint64_t size, std::uint64_t begin, std::uint64_t end) const;  // like undo()
+
   // A sync has failed at `failed`, and has marked all pages clean. Returns the pieces that restore the pages that
   // nothing has touched since. They must be written in this order, and none crosses the end of a page.
   std::vector<Piece> dropped(Mark failed, std::uint64_t page) const;

@@ -7,7 +7,7 @@ namespace ordeal::nemesis {
 const Words<Torn>& words(Torn) {
   static const Words<Torn> table{
       {Torn::no, "false", "Discard all unsynced writes"},
-      {Torn::yes, "true", "Keep a prefix of the unsynced writes; the last surviving write may be partial"},
+      {Torn::yes, "true", "Keep a prefix of the unsynced writes, or all but one page of a file"},
       {Torn::draw, "random", "Choose true or false at random for each fault", "draw"},
   };
   return table;
