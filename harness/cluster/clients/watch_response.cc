@@ -70,6 +70,7 @@ void hear_etcd(const json::value& line, Heard& heard) {
     heard.error = "closed";
     return;
   }
+  if (field_of(*result, "canceled") != nullptr) heard.error = "canceled";
   if (field_of(*result, "compact_revision") != nullptr) heard.error = "compacted";
   const json::value* events = field_of(*result, "events");
   if (events == nullptr || !events->is_array()) return;
@@ -125,7 +126,11 @@ Outcome watch_outcome(const Operation& watch, const HttpResult& answer, WatchDia
     return {EventType::fail, watch.value, code.empty() ? fmt::format("http-{}", answer.status) : code};
   }
   Heard heard = heard_in(answer.body, dialect);
-  if (heard.whole == 0 && !heard.error.empty()) return {EventType::fail, watch.value, heard.error};
+  // etcd's gateway ends its error without a line break. A stream that ends with an error has not stalled.
+  if (heard.error.empty())
+    heard.error = heard_in(answer.body.substr(answer.body.rfind('\n') + 1) + "\n", dialect).error;
+  const bool is_short = heard.whole == 0 || heard.revision < watch.value.field_or<std::int64_t>("until");
+  if (is_short && !heard.error.empty()) return {EventType::fail, watch.value, heard.error};
   heard.changes.resize(heard.whole);
   return watch_outcome(watch, std::move(heard.changes));
 }

@@ -56,6 +56,15 @@ TEST(WatchAnswer, IsTheListOfChangesOfRevisionsThatAreWhole) {
   }
 }
 
+TEST(WatchAnswer, ThatTheServerEndsWithAnErrorIsNoStall) {
+  const std::string change = R"({"result":{"events":[{"kv":{"key":"Mw==","mod_revision":"813","value":"NQ=="}}]}})"
+                             "\n",
+                    error = R"({"error":{"grpc_code":8,"message":"grpc: received message larger than max"}})";
+  for (const std::string& body : {error, error + "\n", change + error, change + error + "\n"})
+    EXPECT_EQ(text(watch_outcome(waits, answered(body), WatchDialect::etcd)), "fail closed") << body;
+  EXPECT_EQ(text(watch_outcome(waits, answered(change), WatchDialect::etcd)), "fail not-told");
+}
+
 TEST(WatchAnswer, ReadsTheStreamOfEtcd) {
   const std::string created = R"({"result":{"header":{"revision":"812"},"created":true}})";
   const std::string events = fmt::format(
