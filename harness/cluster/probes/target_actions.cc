@@ -96,7 +96,12 @@ nemesis::PerformedAction TargetControl::perform(const std::string& name, const n
     if (!action.reply.accepted) return action;
   }
   if (!declared.exits.empty()) nodes_.expect_crash(at, declared.role, crash_pattern(declared, action.point));
+  const bool could_begin = !nodes_.end_of(at) && !is_paused(nodes_, at);
   action.reply = run_with_evidence(action);
+  // A crash in the middle of an action is what a test of that action looks for.
+  if (!action.reply.accepted && could_begin && declared.exits.empty() && !declared.hit &&
+      (nodes_.await_exit(at, std::chrono::milliseconds(100)) || !exits_since(action).empty()))
+    action.reply = {.accepted = true, .said = "interrupted by the node's exit: " + action.reply.said};
   if (const std::lock_guard lock(mutex_); action.reply.accepted) enabled_points_.emplace(at, action.point);
   return action;
 }
