@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "harness/cluster/builds/container.h"
+#include "harness/cluster/nodes/process_table.h"
 #include "harness/cluster/sandbox/init.h"
 #include "harness/cluster/sandbox/private_home.h"
 #include "nemesis/inject/disk/disk_filter.h"
@@ -34,7 +35,10 @@ os::Process launch(os::Command command, const SandboxNode& node, int disk_socket
   const std::string directory =
       home < 0 ? "" : (std::filesystem::current_path() / std::exchange(command.directory, {})).native();
   command.group_dies_with_parent = !loopback_subnet().empty();  // in case init is killed together with the harness
+  const auto mark = command.environment.find(std::string(node_mark));
+  const rlimit locks{mark == command.environment.end() ? RLIM_INFINITY : limit_mark_of(mark->second), RLIM_INFINITY};
   command.before_exec = [&]() -> const char* {
+    ::setrlimit(RLIMIT_LOCKS, &locks);
     if (home >= 0 && ::setns(home, CLONE_NEWNS) != 0) return "cannot enter the private home directory";
     if (home >= 0 && ::chdir(directory.c_str()) != 0) return "cannot change to its working directory";
     errno = node.network_namespace < 0 ? 0 : enter_node(node);

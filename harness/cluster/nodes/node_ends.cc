@@ -19,6 +19,7 @@
 #include "harness/cluster/nodes/node_life.h"
 #include "harness/cluster/nodes/process_table.h"
 #include "harness/cluster/probes/resource_usage.h"
+#include "harness/record/events/crash_report.h"
 #include "harness/record/events/reason_for_end.h"
 #include "harness/text/json_field.h"
 #include "nemesis/inject/process/program_seen.h"
@@ -70,6 +71,8 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
     // limit, because a crash handler or a core dump can take seconds.
     exit.expected |= WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGABRT && node.may_abort;
   }
+  if (exit.expected && WIFEXITED(wait_status) && panicked_while_stopping(node, WEXITSTATUS(wait_status)))
+    exit.expected = false;
   const bool may_be_failpoint = !exit.expected && (!os::is_crash(wait_status) || WTERMSIG(wait_status) == SIGABRT);
   if (const auto crash = may_be_failpoint ? expected_crash(node) : std::nullopt) {
     exit.last_lines = {crash->line};
@@ -80,6 +83,19 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
   node.log.mark(fmt::format("{} (pid {}) ended at {:.3f} s: {}{}", node.name(), pid, in_seconds(exit.time), exit.status,
                             exit.expected ? "" : unexpected_mark));
   tell_end(node, exit);
+}
+
+// Many runtimes end a panic with an ordinary exit status, as do many servers after the stop signal.
+bool NodeProcesses::panicked_while_stopping(const Node& node, int code) const {
+  std::unique_lock lock(mutex_);
+  if (!node.exit_wanted || node.may_end || node.joining || code == 0 || code == 128 + target_.stop_signal) return false;
+  const NodeLog::Position from = node.before_stop;
+  lock.unlock();
+  return std::ranges::any_of(node.log.lines_after(from, 200), [&](const std::vector<std::string>& lines) {
+    const std::string status = os::describe_status(W_EXITCODE(code, 0));
+    const CrashReport report = crash_report({.node = {}, .status = status, .last_lines = lines});
+    return is_crash_exit(status, report.excerpt) && report.cause.find("LeakSanitizer") == std::string::npos;
+  });
 }
 
 void NodeProcesses::tell_end(Node& node, const NodeExit& exit) {
@@ -124,9 +140,10 @@ void NodeProcesses::emptied_elsewhere(const nemesis::Node& node) const {
 
 void NodeProcesses::expect_exit(const nemesis::Node& name) {
   Node& node = at(name);
+  const NodeLog::Position end = node.log.end();
   const std::lock_guard lock(mutex_);
   const bool lives = node.starting || (node.running && !os::has_ended(node.session));
-  if (lives) node.exit_wanted = true;  // otherwise it has already ended by itself
+  if (lives && !std::exchange(node.exit_wanted, true)) node.before_stop = end;  // otherwise it has ended by itself
 }
 
 void NodeProcesses::permit_exit(const nemesis::Node& name, std::string_view why) {

@@ -59,6 +59,7 @@ struct NodeProcesses::Node {
   bool running = false;
   bool elsewhere = false;  // `session` is a process of another machine
   bool exit_wanted = false;
+  NodeLog::Position before_stop{};                      // the end of the output when `exit_wanted` was set
   bool may_abort = false;                               // in response to a disk error
   bool may_end = false;                                 // it may end by itself without being blamed
   bool removing = false;                                // its removal was asked for, and may have been done

@@ -29,11 +29,12 @@ os::Descriptor append_mark(const std::filesystem::path& path, std::string_view t
   return file;
 }
 
-std::vector<std::string> tail(const std::filesystem::path& path, std::uint64_t begin, std::size_t at_most) {
-  constexpr std::uint64_t farthest = 64 * 1024;  // so that the stacks of a hundred goroutines don't hide their cause
+// The stacks of a hundred goroutines fit into the default of `farthest`, which is in bytes.
+std::vector<std::string> tail(const std::filesystem::path& path, std::uint64_t begin, std::size_t at_most,
+                              std::uint64_t farthest = 64 << 10) {
   const os::Descriptor file = os::open_file(path);
   const std::uint64_t from = std::max(begin + farthest, file.size()) - farthest;
-  const std::string bytes = file.read_at(from, farthest);
+  const std::string bytes = file.read_at(from, std::max(file.size(), from) - from);
   std::vector<std::string> lines;
   std::string_view rest = bytes;
   // Leaves out the rest of a line that began before `from`.
@@ -85,7 +86,7 @@ NodeLog::Position NodeLog::end() const {
 std::array<std::vector<std::string>, 2> NodeLog::lines_after(const Position& position, std::size_t at_most) const {
   flush();
   const auto of = [&](std::size_t i) {
-    return tail(folder_ / log_files[i], std::max(begin_[i].load(), position[i]), at_most);
+    return tail(folder_ / log_files[i], std::max(begin_[i].load(), position[i]), at_most, /*farthest=*/64 << 20);
   };
   return {of(0), of(1)};
 }

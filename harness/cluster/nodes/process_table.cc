@@ -27,13 +27,20 @@ bool has_in_environment(pid_t process, const std::string& assignment) {
   return std::ranges::count(os::read_strings(fmt::format("/proc/{}/environ", process)), assignment) > 0;
 }
 
+rlim_t limit_mark_of(const std::filesystem::path& folder) {
+  return std::hash<std::string>()(folder.native()) >> 2;
+}
+
 std::vector<pid_t> daemons_of(const std::filesystem::path& folder, const std::vector<os::TaskStat>& table) {
   const std::string variable = fmt::format("{}={}", node_mark, folder.native());
   const pid_t reaper = simulator::guest::is_active || !loopback_subnet().empty() ? ::getppid() : 1;
   std::vector<pid_t> daemons;
   for (const os::TaskStat& entry : table) {
     if (entry.parent != reaper || entry.pid == ::getpid() || entry.is_zombie()) continue;
-    if (has_in_environment(entry.pid, variable)) daemons.push_back(entry.pid);
+    rlimit locks{};
+    ::prlimit(entry.pid, RLIMIT_LOCKS, nullptr, &locks);
+    if (locks.rlim_cur == limit_mark_of(folder) || has_in_environment(entry.pid, variable))
+      daemons.push_back(entry.pid);
   }
   return daemons;
 }

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <sys/resource.h>
 #include <sys/types.h>
 
 #include <filesystem>
@@ -23,7 +24,10 @@ std::vector<pid_t> live_processes_of(pid_t leader, const std::vector<os::TaskSta
 // A daemon leaves its session, and its parent ends. Then only its environment tells whose it is. So each node's command
 // gets this variable. It holds the node's folder, since other runs have nodes with the same names.
 inline constexpr std::string_view node_mark = "ORDEAL_NODE";
-// The processes in `table` whose parent has ended and whose environment names the folder, without zombies. Any thread.
+// A daemon may also clear its environment, so the command gets a second mark: this value as its RLIMIT_LOCKS, a limit
+// that every process inherits and that Linux does not enforce.
+rlim_t limit_mark_of(const std::filesystem::path& folder);
+// The processes in `table` whose parent has ended and that have one of these marks, without zombies. Any thread.
 std::vector<pid_t> daemons_of(const std::filesystem::path& folder, const std::vector<os::TaskStat>& table);
 
 bool has_in_environment(pid_t process, const std::string& assignment);  // "NAME=value"
