@@ -1,7 +1,5 @@
-// Decides whether TCP, and not the target, may have prolonged an outage. Pure; one thread at a time.
-//
-// TCP doubles its retransmission timeout, so a healed connection can stay silent for as long again as it was cut. The
-// availability bound has room for that after a short partition, but not after one that was longer than the bound.
+// How long TCP, and not the target, may prolong an outage. Every bound that follows a network fault allows for this
+// time. Pure; one thread at a time.
 
 #pragma once
 
@@ -12,18 +10,23 @@
 
 namespace ordeal::checker {
 
+// TCP doubles its retransmission timeout, so a healed connection can stay silent for as long again as it was cut.
+inline std::chrono::nanoseconds tcp_backoff_after(std::chrono::nanoseconds cut) {
+  return std::min<std::chrono::nanoseconds>(cut, std::chrono::minutes(2));  // the longest timeout on Linux
+}
+
+// Applies that to a history. The availability bound has room for it after a partition that was shorter than the bound.
 class TcpBackoff {
  public:
   explicit TcpBackoff(std::chrono::nanoseconds bound) : bound_(bound) {}
 
   void observe(const Event& event) {
-    constexpr std::chrono::nanoseconds longest = std::chrono::minutes(2);  // on Linux
     const std::optional<Affected> affected = affected_by(event);
     if (!affected) return;
     if (!affected->links.empty()) return void(cut_at_.try_emplace(affected->fault, event.time));
     const auto cut = cut_at_.extract(affected->fault);
     if (!cut || event.time - cut.mapped() < bound_) return;
-    excused_until_ = std::max(excused_until_, event.time + std::min(event.time - cut.mapped(), longest) + bound_);
+    excused_until_ = std::max(excused_until_, event.time + tcp_backoff_after(event.time - cut.mapped()) + bound_);
   }
 
   // The caller must still report such an outage unless a successful write ends it.

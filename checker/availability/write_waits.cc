@@ -73,6 +73,7 @@ void WriteWaits::observe(const Event& write) {
   } else if (is_healthy(write.node)) {
     ++now_.failed;
     last_failure_ = now_.wanted;
+    last_error_ = fmt::format("{} (event {})", write.error, write.index);
   } else if (failures_since(wait_.from) == 0) {  // as when all clients hang at a paused leader
     leave_unchecked({{"clients were blocked on faulty nodes", now_.wanted - wait_.from.wanted}});
   }
@@ -163,6 +164,7 @@ void WriteWaits::report(Duration from, const std::string& evidence) {
   outage_ = {
       from, now_.time,
       fmt::format("no write{} succeeded {}", group_.value_or("").empty() ? "" : " to group " + *group_, evidence)};
+  outage_->last_error = last_error_;
   // The end of a run heals its faults, so those that explain an outage are often gone just before it ends.
   for (const auto& [problem, until] : wait_.last_active) {
     if (until <= from || std::ranges::count(conditions_.problems, problem) > 0) continue;

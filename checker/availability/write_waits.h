@@ -41,6 +41,7 @@ struct WriteOutage {
   std::chrono::nanoseconds from{0}, to{0};
   std::string sentence;
   std::vector<std::string> faults{};
+  std::string last_error{};  // with its event, so that the response is kept
 };
 
 class WriteWaits {
@@ -97,6 +98,7 @@ class WriteWaits {
   Moment now_;
   Duration awake_, last_write_;
   Duration last_failure_{0};  // at a healthy node, on the clock `wanted`
+  std::string last_error_;
   Wait wait_;
   Duration load_{0}, healthy_load_{0}, unchecked_{0}, longest_wait_{0};
   std::map<std::string, Duration> causes_;

@@ -8,7 +8,7 @@ harness_library(run
     executor/bulk_clients.cc executor/client_oracle.cc executor/cluster_clients.cc executor/convergence.cc
     executor/executor.cc executor/fault_driver.cc executor/fault_driver_membership.cc executor/fault_steps.cc
     executor/outcome.cc executor/progress.cc executor/request_steps.cc executor/resource_watch.cc executor/scheduler.cc
-    executor/service_probe.cc executor/state_oracle.cc executor/step_keys.cc executor/step_words.cc
+    executor/final_write.cc executor/service_probe.cc executor/state_oracle.cc executor/step_keys.cc executor/step_words.cc
     executor/point_source.cc executor/trigger_watch.cc
     load/cluster_recovery.cc load/command_load.cc load/run_adapter.cc
     machine/disk_probe.cc machine/machine_watch.cc

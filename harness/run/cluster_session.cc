@@ -69,7 +69,9 @@ std::unique_ptr<Network> make_network(const SessionOptions& options) {
 // A signal can interrupt an intercepted socket() or bind(), which otherwise never fails that way.
 void require_no_interrupted_call(const NodeExit& exit) {
   static const RE2 interrupted_call("(?i)interrupted system call|EINTR");
-  if (!RE2::PartialMatch(reason_for_end(exit.last_lines), interrupted_call)) return;
+  static const RE2 not_intercepted(R"((?i)poll|select|sleep|wait|accept|recv|futex|\bread|\bsem)");
+  const std::string reason = reason_for_end(exit.last_lines);
+  if (!RE2::PartialMatch(reason, interrupted_call) || RE2::PartialMatch(reason, not_intercepted)) return;
   throw std::system_error(EINTR, std::generic_category(),
                           fmt::format("{} exited after an error that the relay may have caused; use namespaces, or "
                                       "install its signal handlers with SA_RESTART",
@@ -240,10 +242,10 @@ void ClusterSession::start_nodes_that_are_down() {
   }
 }
 
-bool ClusterSession::await_recovery(const workloads::Operation& probe, checker::Process first_process) {
+bool ClusterSession::await_recovery(const workloads::Operation& probe, checker::Process first_process,
+                                    std::chrono::nanoseconds within) {
   next_process_ = first_process;
-  const RecoveryReport report =
-      await_recovery_of(cluster_, ask_options(), probe, options_.plan.recovery_within, recorder_);
+  const RecoveryReport report = await_recovery_of(cluster_, ask_options(), probe, within, recorder_);
   next_process_ = report.next_process;
   for (const NodeRecovery& node : report.nodes) tell(node);
   return std::ranges::all_of(report.nodes,
@@ -282,6 +284,8 @@ void ClusterSession::end_history() {
   machine_.stop();
   rethrow_failures();
   interrupted();
+  if (const nemesis::Relay* relay = nemesis::Relay::active(); relay != nullptr && relay->may_be_bypassed)
+    recorder_.record(stage_event(stage::udp_passed));
   recorder_.record(stage_event(stage::ended));
 }
 

@@ -79,7 +79,8 @@ class ClusterSession {
   void start_nodes_that_are_down();  // likewise, without marking the end of the faults
   // Reads `probe` at every node until it answers. Process numbers from `first_process` on must be unused.
   // False: a node did not recover.
-  bool await_recovery(const workloads::Operation& probe, checker::Process first_process);
+  bool await_recovery(const workloads::Operation& probe, checker::Process first_process,
+                      std::chrono::nanoseconds within);
   // To be called instead after a violation. Recovery is not judged then; only the last reads need nodes that answer.
   void await_majority(const workloads::Operation& probe, checker::Process first_process);
   // Asks the nodes that serve again.

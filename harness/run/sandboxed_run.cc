@@ -91,7 +91,7 @@ class SandboxedRun {
     commands.set_up(continues);
     const bool steps_hold = execute();
     enter("recovery");
-    const bool has_recovered = session_.await_recovery({}, 0);
+    const bool has_recovered = session_.await_recovery({}, 0, recovery_bound());
     // A crash fails the run by itself. It must not also fail the commands, which may expect all nodes to serve.
     int restarts_left = 3;
     const auto is_down = [this](const nemesis::Node& node) {
@@ -117,7 +117,7 @@ class SandboxedRun {
 
   // A test command may assume that the cluster serves when there are no faults.
   void await_calm() {
-    while (faults_->remaining_tcp_backoff() > 0s && !interrupted()) scheduler_.sleep(50ms);
+    while (faults_->with_tcp_backoff(0s) > 0s && !interrupted()) scheduler_.sleep(50ms);
     session_.await_readiness();
   }
 
@@ -139,18 +139,17 @@ class SandboxedRun {
     bool has_failed = violated_ || !steps_hold;
     if (violated_ || (!steps_hold && script_.is_search())) {
       session_.await_majority(clients_.probe(), clients_.next_process());
-    } else if (!session_.await_recovery(clients_.probe(), clients_.next_process())) {
+    } else if (!session_.await_recovery(clients_.probe(), clients_.next_process(), recovery_bound())) {
       has_failed |= checks_liveness_;
     }
-    has_failed |= session_.lost_a_node();
     if (has_failed) session_.recorder().record(stage_event(stage::failed));
     // This comes first, because some targets append reads to their log, which could free a stuck follower.
-    if (!has_failed && checks_liveness_) {
-      compare_members();
-      write_to_each_group();
-    }
+    if (!has_failed && checks_liveness_) compare_members();
     read_keys_back(has_failed);
+    if (!has_failed && checks_liveness_) write_at_the_end();
   }
+
+  std::chrono::nanoseconds recovery_bound() const { return faults_->with_tcp_backoff(plan_.recovery_within); }
 
   void compare_members() {
     enter("convergence");
@@ -159,9 +158,9 @@ class SandboxedRun {
     for (const MemberProgress& member : members) session_.recorder().record(to_event(member));
   }
 
-  void write_to_each_group() {
+  void write_at_the_end() {
     enter("final write");
-    FinalWrites writes = executor_->await_final_writes();
+    FinalWrites writes = executor_->await_final_writes(clients_.acknowledged().keys_that_reject_writes());
     if (writes.accepted == 0 && writes.failure.empty() && load_wrote_after_healing_) {  // the client has no plain write
       writes.accepted = *load_wrote_after_healing_ ? 1 : 0;
       if (writes.accepted == 0) writes.excuse = "the client supports no other write with which to try longer";
@@ -190,7 +189,7 @@ class SandboxedRun {
     enter("final reads");
     std::vector<workloads::Operation> reads = clients_.final_reads();
     if (!has_failed) std::ranges::shuffle(reads, std::mt19937_64(*plan_.seed));  // so that any prefix is a fair sample
-    session_.read_at_the_end(reads, {.within = has_failed ? 0s : plan_.recovery_within,
+    session_.read_at_the_end(reads, {.within = has_failed ? 0s : recovery_bound(),
                                      .budget = has_failed ? 10s : plan_.recovery_within + session_.recorder().now(),
                                      .at_every_node = !has_failed && checks_liveness_ && plan_.pin.empty(),
                                      .value_bytes = plan_.value_bytes,
@@ -244,7 +243,7 @@ class SandboxedRun {
     enter("first write after healing");
     load_->set_paused(false);
     const std::uint64_t before = load_->counts().written;
-    const Scheduler::Time deadline = scheduler_.now() + plan_.availability_within + 1s;
+    const Scheduler::Time deadline = scheduler_.now() + faults_->with_tcp_backoff(plan_.availability_within) + 1s;
     Scheduler::Time next_write = test_.policy.accepts_new_client ? scheduler_.now() + 100ms : Scheduler::never;
     while (awaits_write && workloads::writes(plan_.workload) && supervise() == RunState::running &&
            load_->counts().written == before && scheduler_.now() < deadline) {
@@ -269,9 +268,8 @@ class SandboxedRun {
       const LoadCounts counts = load_counts();
       show(online_->checked(), online_->judges_operations() ? counts.ok + counts.fail + counts.info : 0);
     }
-    // The verifier still runs after a crash, which may be a known failure that must not hide another.
-    const bool stops_at_crash = test_.policy.stops_at_crash && !(commands_ && load_has_ended_);
-    if (violated_ || (stops_at_crash && session_.lost_a_node())) return RunState::decided;
+    // A crash ends only the steps, since it may be a known failure that must not hide another.
+    if (violated_ || (runs_steps_ && test_.policy.stops_at_crash && session_.lost_a_node())) return RunState::decided;
     if (commands_ && !supervise_commands()) return RunState::decided;
     if (branch_ && !load_has_ended_ && session_.recorder().now().count() > branch_->load_until_ns)
       return RunState::decided;

@@ -335,7 +335,7 @@ class FinalCheck {
       case CheckKind::convergence:
         return add(check_convergence(plan_, stages_));
       case CheckKind::final_write:
-        return add(check_final_write(plan_, stages_));
+        return add(check_final_write(plan_, input_.target, stages_));
       case CheckKind::data_directory:
         return add(outside_files_.finding());
       case CheckKind::replies:

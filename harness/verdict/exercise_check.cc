@@ -76,7 +76,14 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
   std::map<std::string, Attempts> kinds;
   for (const FaultSpan& fault : faults) {
     if (fault.note.ends_with(faults_suspended_note)) continue;
-    Attempts& attempts = kinds[actions_.contains(fault.id) ? actions_.at(fault.id) : fault.kind];
+    // A role or group in which no fault found a target counts as a kind of its own.
+    const std::string group = fault.fault.substr(std::min(fault.fault.find('@'), fault.fault.size()));
+    const bool was_reached = group.empty() || std::ranges::any_of(faults, [&](const FaultSpan& other) {
+                               return !other.nodes.empty() && other.fault.ends_with(group);
+                             });
+    Attempts& attempts = kinds[actions_.contains(fault.id) ? actions_.at(fault.id)
+                               : was_reached               ? fault.kind
+                                                           : fault.fault];
     ++attempts.total;
     attempts.worked += fault.effect ? 1 : 0;
     attempts.last_problem = fault.note.empty() ? "" : fmt::format(" ({:.200})", fault.note);
@@ -115,7 +122,9 @@ checker::Finding ExerciseCheck::finding(const std::vector<FaultSpan>& faults) co
   if (const Overload& overload = stages_.overload_under_load; overload.seconds > 0)
     finding.summary += fmt::format("; for {} s {}", overload.seconds, words_of(overload.worst, plan_.nodes));
   // A failure counts however little the run did.
-  if (stages_.failed_early || (stages_.seen_online && stages_.seen_online->ended_load)) return finding;
+  if (stages_.failed_early || std::ranges::count(stages_.exits, false, &NodeExit::expected) > 0 ||
+      (stages_.seen_online && stages_.seen_online->ended_load))
+    return finding;
   std::vector<Shortfall> missing = missing_operations();
   std::ranges::move(missing_faults(faults), std::back_inserter(missing));
   for (const Shortfall& one : missing)

@@ -20,6 +20,16 @@ std::string unless_listed(const Plan& plan, const std::string& check) {
   return std::ranges::count(plan.checks, check) > 0 ? "" : fmt::format("`checks` does not list {}", check);
 }
 
+void report_loss(const Promised& promised, Finding& finding) {
+  if (promised.registers.empty() && promised.transactions.empty() && promised.step_registers.empty()) {
+    finding.verdict = Verdict::invalid;
+    finding.summary.insert(0, "lost write: ");
+  } else {
+    finding.details.emplace_back(
+        "the write may be lost, but the declared consistency model puts no bound on staleness");
+  }
+}
+
 }  // namespace
 
 std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, const RunStages& stages) {
@@ -61,7 +71,8 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
   require(growth, {});
   if (unlisted(steady_leader).empty() || !intent.checks_steps) require(steady_leader, {});
   require(exercised, {intent.min_operations == 0 ? unrecorded : ""});
-  require(CheckKind::read_back, {no_clients, unrecorded, decided});
+  const bool has_loss = stages.read_back && stages.read_back->is_loss;
+  require(CheckKind::read_back, {no_clients, unrecorded, has_loss ? "" : decided});
   require(convergence, {no_clients, unrecorded, decided, unlisted(liveness)});
   if (intent.has_final_write) require(final_write, {no_clients, decided, unlisted(liveness)});
   require(data_directory, {});
@@ -88,17 +99,12 @@ Finding check_read_back(const Plan& plan, const Target& target, const RunStages&
   const std::string keys = counted(reads.keys, "acknowledged key");
   const std::uint64_t untried = reads.keys - reads.read - reads.failed;
   if (!reads.failure.empty()) {
-    finding.summary =
-        fmt::format("{}{} of {} could not be read back within {} after healing: {}", untried > 0 ? "at least " : "",
-                    grouped(reads.failed), keys, duration_text(plan.recovery_within), reads.failure);
-    const Promised promised = promised_in(plan, target);
-    if (reads.is_loss && promised.registers.empty() && promised.transactions.empty() &&
-        promised.step_registers.empty()) {
-      finding.verdict = Verdict::invalid;
-      finding.summary.insert(0, "lost write: ");
-    } else if (reads.is_loss) {
-      finding.details.emplace_back(
-          "the write may be lost, but the declared consistency model puts no bound on staleness");
+    finding.summary = fmt::format(
+        "{}{} of {} {} after healing: {}", untried > 0 ? "at least " : "", grouped(reads.failed), keys,
+        reads.is_loss ? "lacked a write" : "could not be read back within " + duration_text(plan.recovery_within),
+        reads.failure);
+    if (reads.is_loss) {
+      report_loss(promised_in(plan, target), finding);
     } else if (const std::string waiver = unless_listed(plan, "liveness"); !waiver.empty()) {
       finding.details.push_back("this is no failure of the target, because " + waiver);
     } else {
@@ -122,10 +128,15 @@ Finding check_read_back(const Plan& plan, const Target& target, const RunStages&
   return finding;
 }
 
-Finding check_final_write(const Plan& plan, const RunStages& stages) {
+Finding check_final_write(const Plan& plan, const Target& target, const RunStages& stages) {
   const std::string name = check_name(CheckKind::final_write);
   if (!stages.final_writes) return {name, Verdict::unknown, "the run ended before the final write"};
-  const auto& [accepted, failure, excuse, not_checked] = *stages.final_writes;
+  const auto& [accepted, failure, excuse, not_checked, is_loss] = *stages.final_writes;
+  if (is_loss) {
+    Finding finding{name, Verdict::unknown, failure};
+    report_loss(promised_in(plan, target), finding);
+    return finding;
+  }
   if (!failure.empty() && !excuse.empty())
     return {name, Verdict::not_exercised, fmt::format("{}; this proves nothing: {}", failure, excuse)};
   if (!failure.empty()) return excuse_slow_recovery(plan, stages, {name, Verdict::unavailable, failure});

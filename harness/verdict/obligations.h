@@ -24,7 +24,7 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
 
 checker::Finding check_readiness(const Plan& plan, const RunStages& stages);  // liveness, for test commands
 checker::Finding check_read_back(const Plan& plan, const Target& target, const RunStages& stages);
-checker::Finding check_final_write(const Plan& plan, const RunStages& stages);
+checker::Finding check_final_write(const Plan& plan, const Target& target, const RunStages& stages);
 checker::Finding check_convergence(const Plan& plan, const RunStages& stages);
 
 }  // namespace ordeal::harness

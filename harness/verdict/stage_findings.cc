@@ -54,7 +54,9 @@ void RunStages::observe(const Event& event) {
     if (*name == stage::load_began) load_began = event.time;
     if (*name == stage::load_ended) load_ended = event.time;
     if (*name == stage::failed) failed_early = true;
+    if (*name == stage::healed) healed = event.time;
     if (*name == stage::ended) ended = true;
+    if (*name == stage::udp_passed) udp_passed = true;
     if (*name == stage::setup_crashed) setup_crashed = true;
     if (*name == stage::interrupted && !interrupted) interrupted = event.time;
     excuse_signalled_nodes();
@@ -136,6 +138,7 @@ Finding check_liveness(const Plan& plan, const RunStages& stages) {
       missing.push_back(
           fmt::format("{} served no linearizable read within {} after all faults were healed; last error: {}",
                       recovery.node, duration_text(plan.recovery_within), recovery.last_error));
+      if (recovery.last_failure > 0) missing.back() += fmt::format(" (event {})", recovery.last_failure);
     }
   }
   const bool asked_some = stages.recoveries.size() < static_cast<std::size_t>(plan.nodes);

@@ -37,7 +37,9 @@ class RunStages {
 
   std::optional<RunBegan> began;
   std::optional<std::chrono::nanoseconds> load_began, load_ended;
+  std::optional<std::chrono::nanoseconds> healed;
   bool ended = false;
+  bool udp_passed = false;
   bool setup_crashed = false;                           // there was no load, and nothing but the crash can be checked
   std::optional<std::chrono::nanoseconds> interrupted;  // when a signal came
   bool nodes_were_signalled = false;                    // it went to the nodes, too: their `exits` are expected

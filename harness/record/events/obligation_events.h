@@ -34,7 +34,8 @@ struct NodeRecovery {
   // Why the node need not serve: it refuses to run on damaged files, or only the leader serves, and it does. Empty: it
   // must serve.
   std::string excused{};
-  bool ended = false;  // its program had ended, so it was not asked until the bound
+  bool ended = false;              // its program had ended, so it was not asked until the bound
+  std::uint64_t last_failure = 0;  // the index of the event with `last_error`; 0: unknown
 };
 
 // f "read-back": the final reads. A key is what one operation reads, such as a register, a set, or all accounts.
@@ -44,8 +45,9 @@ struct ReadBack {
   std::uint64_t failed = 0;  // the remaining keys were not tried
   // The first failure that lasted for the whole recovery bound; empty: none did.
   std::string failure{};
-  bool is_loss = false;              // that read succeeded, but lacked an acknowledged write
-  std::uint64_t streams_behind = 0;  // watches that could not be resumed
+  bool is_loss = false;                  // that read succeeded, but lacked an acknowledged write
+  std::uint64_t streams_behind = 0;      // watches that could not be resumed
+  std::vector<std::string> lost_keys{};  // some of those that lacked an acknowledged write
 };
 
 // f "convergence": whether one member caught up after healing.
@@ -68,6 +70,7 @@ struct FinalWrites {
   std::string failure{};  // of the first group that did not; empty: none
   std::string excuse{};   // why the cluster need not serve; empty: it must
   std::vector<std::string> not_checked{};
+  bool is_loss = false;  // the writes were acknowledged, but no read returned them
 };
 
 checker::Event to_event(const FinalWrites& writes);

@@ -13,8 +13,9 @@ namespace ordeal::harness {
 
 BOOST_DESCRIBE_STRUCT(RunIntent, (),
                       (fault_kinds, has_load, is_directed, checks_steps, min_operations, has_final_write))
-BOOST_DESCRIBE_STRUCT(FinalWrites, (), (accepted, failure, excuse, not_checked))
-BOOST_DESCRIBE_STRUCT(ReadBack, (), (keys, read, read_at_every_node, failed, failure, is_loss, streams_behind))
+BOOST_DESCRIBE_STRUCT(FinalWrites, (), (accepted, failure, excuse, not_checked, is_loss))
+BOOST_DESCRIBE_STRUCT(ReadBack, (),
+                      (keys, read, read_at_every_node, failed, failure, is_loss, streams_behind, lost_keys))
 
 namespace {
 
@@ -154,6 +155,7 @@ Event recovery_event(const NodeRecovery& recovery) {
   value.emplace_back("last_error", recovery.last_error);
   if (!recovery.excused.empty()) value.emplace_back("excused", recovery.excused);
   if (recovery.ended) value.emplace_back("ended", true);
+  if (recovery.last_failure > 0) value.emplace_back("last_failure", static_cast<std::int64_t>(recovery.last_failure));
   return harness_event("recovery", std::move(value), recovery.node);
 }
 
@@ -303,6 +305,7 @@ std::optional<NodeRecovery> recovery_of(const Event& event) {
   recovery.last_error = event.value.text_at("last_error");
   recovery.excused = event.value.text_at("excused");
   recovery.ended = event.value.field_or<bool>("ended");
+  recovery.last_failure = static_cast<std::uint64_t>(event.value.field_or<std::int64_t>("last_failure"));
   return recovery;
 }
 

@@ -44,6 +44,7 @@ inline constexpr std::string_view violation = "violation";      // the online ch
 inline constexpr std::string_view frozen = "frozen";            // all nodes were stopped, to copy what they hold
 inline constexpr std::string_view thawed = "thawed";            // the nodes were resumed
 inline constexpr std::string_view failed = "failed";            // the run has failed, and waits for no more evidence
+inline constexpr std::string_view udp_passed = "udp-passed";    // the nodes use UDP, which network faults did not reach
 inline constexpr std::string_view ended = "ended";              // recovery and final reads are done
 }  // namespace stage
 

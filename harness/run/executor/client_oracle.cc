@@ -30,7 +30,8 @@ constexpr int failures_of_stuck_client = 3;  // a single request may be lost, an
 StepOutcome Executor::await_clients(const script::Await& await) {
   if (!script_.has_load) return passed("there is no load");
   clients_.expect_progress(healthy_voters());
-  StepOutcome outcome = diagnose_clients(std::max(await.within.value_or(service_bound_), service_bound_));
+  StepOutcome outcome =
+      diagnose_clients(faults_.with_tcp_backoff(std::max(await.within.value_or(service_bound_), service_bound_)));
   clients_.expect_progress({});
   if (outcome.failed() && await.may_not_happen) outcome.end = StepEnd::missed;
   return outcome;

@@ -14,6 +14,8 @@
 #include "checker/status/leader_claim.h"
 #include "harness/cluster/groups/group_watch.h"
 #include "harness/record/events/run_events.h"
+#include "harness/record/redaction/credentials.h"
+#include "harness/record/redaction/printable.h"
 #include "harness/run/load/recorded_client.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "harness/spec/target/client_abilities.h"
@@ -54,11 +56,15 @@ struct ClusterClients::StepClients {
   }
 
   boost::asio::awaitable<checker::Event> unrecorded(script::Call call, ClientOptions options) {
+    std::string response;
+    options.trace = [&response](Exchange exchange) { response = std::move(exchange.response); };
     const std::unique_ptr<Client> client = make_client(options, io);
     const workloads::Operation operation{.f = call.f, .key = call.key, .value = call.value};
     const Outcome outcome = co_await client->invoke(operation, call.timeout);
     if (!outcome.impossible.empty()) recorder.record(impossible_reply_event(call.at, operation, outcome));
     checker::Event completion{.type = outcome.type, .f = call.f, .value = outcome.value, .error = outcome.error};
+    if (outcome.type != checker::EventType::ok && !response.empty())
+      completion.value = printable_answer(without_credentials(response, TextSyntax::prose), 200);
     co_return completion;
   }
 
@@ -104,7 +110,8 @@ struct ClusterClients::StepClients {
 ClusterClients::ClusterClients(const script::Script& script, ClusterSession& session)
     : session_(session),
       uses_only_leaders_(script.settings.pin == pin_to_leader),
-      acknowledged_(workloads::own_checks_of(script.settings.workload), promised_in(script.settings, session.target())),
+      acknowledged_(workloads::own_checks_of(script.settings.workload), promised_in(script.settings, session.target()),
+                    std::ranges::count(script.settings.checks, "linearizable") > 0),
       largest_value_(std::max<std::uint64_t>(script.settings.value_bytes, 1)) {
   if (const Plan& plan = script.settings; script.has_load && !session.target().test) {
     LoadOptions options{.clients = plan.clients,

@@ -79,7 +79,8 @@ std::vector<MemberProgress> Executor::await_convergence() const {
   std::vector<MemberProgress> progress = await_group_under_test();
   std::ranges::move(await_other_groups(), std::back_inserter(progress));
   for (const Role& role : target_.roles) {
-    if (role.votes && role.nodes.size() > 1 && role.name != target_.group)
+    const bool replicates = role.votes ? role.nodes.size() > 1 : role.stores && !target_.groups;
+    if (replicates && role.name != target_.group)
       progress.push_back({"role " + role.name, MemberState::unobservable, "it is not the group under test"});
   }
   return progress;
@@ -95,7 +96,7 @@ std::vector<MemberProgress> Executor::await_other_groups() const {
     return Observation{.holds = std::ranges::all_of(
                            lagging, [&](const auto& one) { return try_write(1, &one.second).holds == true; })};
   };
-  return await_members(script_.settings.recovery_within + faults_.remaining_tcp_backoff(), write, [&] {
+  return await_members(faults_.with_tcp_backoff(script_.settings.recovery_within), write, [&] {
     std::vector<MemberProgress> progress;
     std::set<std::string> uncompared;
     lagging.clear();
@@ -139,7 +140,7 @@ std::vector<MemberProgress> Executor::await_group_under_test() const {
   if (members.size() == 1) progress.push_back({*members.begin(), MemberState::converged, ""});
   if (members.size() < 2) return progress;
 
-  const Duration timeout = script_.settings.recovery_within + faults_.remaining_tcp_backoff();
+  const Duration timeout = faults_.with_tcp_backoff(script_.settings.recovery_within);
   std::vector<MemberProgress> compared = await_indexes(members, timeout);
   const bool is_behind = std::ranges::count(compared, MemberState::behind, &MemberProgress::state) > 0;
   if (!is_behind && why_not_able(target_.client, "read", "local").empty() && !reports_state_hash(*members.begin())) {

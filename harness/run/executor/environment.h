@@ -64,6 +64,7 @@ class Clients {
  public:
   virtual ~Clients() = default;
   // The call names its nodes as n1, n2, ... The completion arrives within the time that Client::invoke guarantees.
+  // If a call that is not recorded fails, its value is the text of the last response, if there was one.
   virtual std::future<checker::Event> send(const script::Call& call) = 0;
   // Returns a function that sends the call. Any thread may call it, once.
   virtual std::function<std::future<checker::Event>()> prepare(const script::Call& call) {

@@ -49,7 +49,9 @@ class Executor {
   void finish();  // heals all faults, waits for open requests, and settles unfinished membership changes
   bool accepts_writes() const { return try_write().holds == true; }
   std::vector<MemberProgress> await_convergence() const;  // call it after finish(), once the load has stopped
-  FinalWrites await_final_writes() const;                 // call it after that, since a write may free a stuck follower
+  // Writes to each group, and then to these keys. Call it last: a write may free a stuck follower, and the history does
+  // not record these writes.
+  FinalWrites await_final_writes(const std::vector<std::string>& keys = {}) const;
 
  private:
   using Time = Scheduler::Time;
@@ -134,8 +136,14 @@ class Executor {
   nemesis::Nodes committed_voters() const;
   Observation try_write(std::int64_t value = 1, const checker::Group* group = nullptr,
                         std::string_view key = probe_key) const;
+  Observation try_at_each_node(const script::Call& call, const checker::Group* group,
+                               const std::function<bool(const checker::Event&)>& accepts) const;
   bool can_write_to(const checker::Group& group) const;
   bool are_healthy(const std::vector<checker::Quorum>& quorums) const;
+
+  // final_write.cc
+  Observation try_read(std::int64_t value, const checker::Group* group, std::string_view key) const;
+  bool write_and_read(const checker::Group* group, std::span<const std::string> keys, FinalWrites& writes) const;
 
   // convergence.cc
   std::vector<MemberProgress> await_indexes(const nemesis::Nodes& members, Duration timeout) const;

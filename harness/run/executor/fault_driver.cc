@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "checker/availability/tcp_backoff.h"
 #include "harness/record/events/command_event.h"
 #include "harness/record/events/fault_event.h"
 
@@ -17,7 +18,6 @@ using namespace std::chrono_literals;
 
 constexpr auto target_poll_interval = 50ms;
 constexpr auto trigger_poll_interval = 1ms;
-constexpr std::chrono::nanoseconds max_tcp_backoff = 2min;  // on Linux
 
 bool names_targets(const script::Inject& step) {
   return !step.nodes.empty() || step.links;
@@ -335,11 +335,11 @@ void FaultDriver::heal_one(FaultId id) {
   record(fault, Phase::healed,
          stalls_.erase(id) > 0 ? nemesis::Evidence{.effect = true} : environment_.injector.heal(id), began);
   if (fault.aim.grudge.empty() && fault.aim.links.empty()) return;
-  tcp_backoff_ends_ = std::max(tcp_backoff_ends_.load(), now() + std::min(now() - fault.injected_at, max_tcp_backoff));
+  tcp_backoff_ends_ = std::max(tcp_backoff_ends_.load(), now() + checker::tcp_backoff_after(now() - fault.injected_at));
 }
 
-std::chrono::nanoseconds FaultDriver::remaining_tcp_backoff() const {
-  return std::max(tcp_backoff_ends_.load() - now(), 0ns);
+std::chrono::nanoseconds FaultDriver::with_tcp_backoff(std::chrono::nanoseconds bound) const {
+  return bound + std::max(tcp_backoff_ends_.load() - now(), 0ns);
 }
 
 nemesis::Evidence FaultDriver::heal(FaultId id) {

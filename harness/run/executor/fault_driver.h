@@ -83,8 +83,8 @@ class FaultDriver {
   FaultState state(FaultId id) const;
   std::vector<FaultState> active() const;
   nemesis::Nodes damaged() const;  // nodes that may be unable to run even after healing
-  // TCP doubles its retransmission timeout, so a healed connection can stay silent for as long again as it was cut.
-  std::chrono::nanoseconds remaining_tcp_backoff() const;
+  // A bound for recovery that begins now, extended by the time for which healed connections may still be silent.
+  std::chrono::nanoseconds with_tcp_backoff(std::chrono::nanoseconds bound) const;
   // Why the background task gave up. Always a failure of the harness or the machine, never of the target.
   std::exception_ptr failure() const { return task_->failure(); }
 

@@ -56,7 +56,7 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   };
   const auto unsettled = faults_.heal_all(heals);
   if (unsettled) return outcome(StepEnd::missed, *unsettled);
-  const Duration timeout = service_bound_ + faults_.remaining_tcp_backoff();
+  const Duration timeout = faults_.with_tcp_backoff(service_bound_);
   const std::string bound = duration_text(timeout);
   nemesis::Grudge dropped;
   for (FaultState& fault : faults_.active()) {
@@ -122,47 +122,6 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   return outcome(StepEnd::missed, serves);
 }
 
-FinalWrites Executor::await_final_writes() const {
-  const Duration timeout =
-      std::max<Duration>(script_.settings.recovery_within, service_bound_) + faults_.remaining_tcp_backoff();
-  const std::string no_quorum = "too few of its voters are running with intact files and a settled membership";
-  FinalWrites writes{.excuse = unhealed_.value_or("")};
-  if (connected_majority(voters(), failed_nodes(), {}).empty() || !are_healthy(clients_.other_quorums()))
-    writes.excuse = no_quorum;
-  if (const std::string why = why_not_able(target_.client, "write", ""); !why.empty()) {
-    writes.not_checked = {"no write was sent after the load, because the client " + why};
-    return writes;
-  }
-  const auto accepts = [&](const checker::Group* group) {
-    const Observation write = poll(timeout, [&] {
-      // Some targets accept only integers as keys, which is all that a plan's load needs.
-      Observation named = try_write(1, group);
-      return named.holds == true || group != nullptr ? named : try_write(1, nullptr, "999999999");
-    });
-    if (write.holds == true) {
-      ++writes.accepted;
-      return true;
-    }
-    writes.failure =
-        fmt::format("no write{} succeeded within {} after all faults were healed ({})",
-                    group != nullptr ? " to group " + group->name : "", duration_text(timeout), write.seen);
-    return false;
-  };
-  std::uint64_t without_keys = 0;
-  for (const auto& [group, quorums, views] : clients_.listed_groups()) {
-    if (!can_write_to(group)) {
-      ++without_keys;
-    } else if (!accepts(&group)) {
-      writes.excuse = unhealed_.value_or(are_healthy(quorums) ? "" : no_quorum);
-      return writes;
-    }
-  }
-  if (without_keys > 0)
-    writes.not_checked = {counted(without_keys, "group") + " with unknown keys may have received no write"};
-  if (writes.accepted == 0) accepts(nullptr);
-  return writes;
-}
-
 bool Executor::can_write_to(const checker::Group& group) const {
   return why_not_able(target_.client, "write", "").empty() &&
          group.keys.contains(group.keys.place(std::string(probe_key)));
@@ -216,13 +175,9 @@ nemesis::Nodes Executor::committed_voters() const {
   return voters;
 }
 
-// Holds if a write succeeds at any node. The leader is tried alone first, since every entry brings the next snapshot
-// closer, which may free a stuck follower.
+// Holds if a write succeeds at any node.
 Observation Executor::try_write(std::int64_t value, const checker::Group* group, std::string_view key) const {
-  const auto request = [&](const script::Call& one) {
-    return group != nullptr ? clients_.send_to(*group, one) : send(one);
-  };
-  // The key is never read, so the writes can stay out of the history.
+  // The history has no later read of the key, so the writes can stay out of it.
   script::Call call{.at = {},
                     .f = "write",
                     .key = std::string(key),
@@ -232,20 +187,32 @@ Observation Executor::try_write(std::int64_t value, const checker::Group* group,
   const auto is_supported = [&] { return why_not_able(target_.client, call.f, call.read_modes.front()).empty(); };
   if (!is_supported()) call.f = "read", call.value = {};
   if (!is_supported()) return {.lacking = "the client can neither write nor read a key, so service was not probed"};
-  script::Call first = call;
-  first.at = environment_.cluster.leader().value_or(environment_.cluster.nodes().front());
-  first.timeout = call.timeout / 5;
-  if (request(first).get().type == checker::EventType::ok) return {.holds = true};
+  return try_at_each_node(call, group, [](const checker::Event& end) { return end.type == checker::EventType::ok; });
+}
+
+// The leader is tried alone first, since every entry brings the next snapshot closer, which may free a stuck follower.
+Observation Executor::try_at_each_node(const script::Call& call, const checker::Group* group,
+                                       const std::function<bool(const checker::Event&)>& accepts) const {
+  const auto request = [&](const nemesis::Node& node, Duration timeout) {
+    script::Call one = call;
+    one.at = node;
+    one.timeout = timeout;
+    return group != nullptr ? clients_.send_to(*group, one) : send(one);
+  };
+  const nemesis::Node leader = environment_.cluster.leader().value_or(environment_.cluster.nodes().front());
+  if (accepts(request(leader, call.timeout / 5).get())) return {.holds = true};
   std::map<nemesis::Node, std::future<checker::Event>> responses;
-  for (const nemesis::Node& node : environment_.cluster.nodes()) {
-    call.at = node;
-    responses[node] = request(call);
-  }
+  for (const nemesis::Node& node : environment_.cluster.nodes()) responses[node] = request(node, call.timeout);
   Observation observed{.holds = false};
   for (auto& [node, response] : responses) {
     const checker::Event completion = response.get();
-    if (completion.type == checker::EventType::ok) observed.holds = true;
+    if (accepts(completion)) observed.holds = true;
     observed.seen += fmt::format("{}{}: {}", observed.seen.empty() ? "" : ", ", node, completion.error);
+    if (const auto* text = completion.value.get_if<std::string>(); text != nullptr && !completion.error.empty()) {
+      observed.seen += fmt::format(" \"{}\"", *text);
+    } else if (completion.error.empty()) {
+      observed.seen += fmt::format("{:.100}", to_string(completion.value));
+    }
   }
   return observed;
 }

@@ -60,7 +60,8 @@ StepOutcome Executor::execute(const script::CompareState& step) {
       if (std::string why = difference_from_saved(reading); !why.empty()) return {StepEnd::violated, std::move(why)};
     }
   }
-  const Observation members = poll(script_.settings.recovery_within, [&] { return observe_saved_members(asked); });
+  const Observation members =
+      poll(faults_.with_tcp_backoff(script_.settings.recovery_within), [&] { return observe_saved_members(asked); });
   if (members.holds == false && accepts_writes() && observe_saved_members(asked).holds == false)
     return {StepEnd::violated, members.seen};
   if (readings.empty() && members.holds != true)

@@ -35,11 +35,15 @@ Map accesses_of_kind(const Value& transaction, const std::string& kind) {
 
 }  // namespace
 
+std::string_view AcknowledgedWrites::check_of(const Event& event) const {
+  if (const std::string_view check = event.key ? check_of_step_key(*event.key) : ""; !check.empty()) return check;
+  return checks_.size() == 1 ? std::string_view(checks_.front()) : workloads::check_of_event(event);
+}
+
 // Empty: the event's check allows no stale reads.
 std::string_view AcknowledgedWrites::lenient_check_of(const Event& event) const {
-  std::string_view check = event.key ? check_of_step_key(*event.key) : "";
-  const bool is_of_step = !check.empty();
-  if (!is_of_step) check = checks_.size() == 1 ? std::string_view(checks_.front()) : workloads::check_of_event(event);
+  const std::string_view check = check_of(event);
+  const bool is_of_step = event.key && !check_of_step_key(*event.key).empty();
   if (check == "linearizable")
     return (is_of_step ? promised_.step_registers : promised_.registers).empty() ? "" : check;
   if (check == "txn") return promised_.transactions.empty() ? "" : check;
@@ -50,13 +54,29 @@ std::string_view AcknowledgedWrites::lenient_check_of(const Event& event) const 
 void AcknowledgedWrites::observe(const Event& event) {
   if (event.process == checker::nemesis_process || checker::only_observes(event.f)) return;
   if (event.type == EventType::ok && event.key) keys_.insert(*event.key);
-  const std::string_view check = lenient_check_of(event);
-  if (check.empty()) return;
+  if (event.f == "write" && event.key && event.type != EventType::invoke) {
+    last_write_failed_.erase(*event.key);
+    if (event.type != EventType::ok && keys_.contains(*event.key)) last_write_failed_[*event.key] = event.index;
+  }
+  const std::string_view check = check_of(event);
+  const bool is_lenient = allows_stale_reads(event);
+  if (!is_lenient && check == "linearizable") is_linearizable_ &= event.key && (event.f == "write" || event.f == "cas");
+  if (!is_lenient && (check != "linearizable" || !is_linearizable_)) return;
   if (event.type == EventType::invoke) {
     invocations_[event.process] = event;
-  } else if (const auto invocation = invocations_.extract(event.process); invocation && event.type != EventType::fail) {
-    apply(check, invocation.mapped(), event);
+  } else if (const auto invocation = invocations_.extract(event.process)) {
+    // If a rejected write has taken effect, the check of linearizability names that better than "lost write" would.
+    if (event.type != EventType::fail || !is_lenient) apply(check, invocation.mapped(), event);
   }
+}
+
+std::vector<std::string> AcknowledgedWrites::keys_that_reject_writes() const {
+  constexpr std::size_t most = 5;
+  std::vector<std::string> keys;
+  for (const auto& [key, index] : last_write_failed_) keys.push_back(key);
+  std::ranges::sort(keys, std::greater(), [&](const std::string& key) { return last_write_failed_.at(key); });
+  keys.resize(std::min(keys.size(), most));
+  return keys;
 }
 
 void AcknowledgedWrites::apply(std::string_view check, const Event& invocation, const Event& completion) {
@@ -67,7 +87,7 @@ void AcknowledgedWrites::apply(std::string_view check, const Event& invocation, 
       keys_.insert(key);
       std::erase_if(versions, [&](const Version& older) { return older.acknowledged <= invocation.index; });
     }
-    versions.push_back({value, is_certain ? completion.index : UINT64_MAX});
+    versions.push_back({value, completion.type == EventType::info ? UINT64_MAX : completion.index, is_certain});
   };
   const auto append = [&](const std::string& key, const Value& element) {
     if (is_certain) lists_[key].push_back(element);
@@ -100,6 +120,7 @@ void AcknowledgedWrites::apply(std::string_view check, const Event& invocation, 
 }
 
 std::string AcknowledgedWrites::missing_from(const Event& read) const {
+  if (check_of(read) == "linearizable" && !allows_stale_reads(read) && !is_linearizable_) return "";
   if (read.f == "poll") {
     List polled;
     for (const Value& record : entries_or_none<List>(read.value)) polled.push_back(record.get_if<List>()->back());
@@ -121,7 +142,7 @@ std::string AcknowledgedWrites::mismatch(const std::string& key, const Value& va
   };
   if (const auto found = registers_.find(key); found != registers_.end()) {
     if (std::ranges::count(found->second, value, &Version::value) == 0)
-      return instead_of(to_string(std::ranges::min_element(found->second, {}, &Version::acknowledged)->value));
+      return instead_of(to_string(std::ranges::find(found->second, true, &Version::is_certain)->value));
   }
   if (const auto found = lists_.find(key); found != lists_.end()) {
     const auto present = entries_or_none<List>(value);

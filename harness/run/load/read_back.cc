@@ -34,7 +34,8 @@ class KeyReaders {
  private:
   using Clock = std::chrono::steady_clock;
   static constexpr std::size_t readers_per_node = 4, min_attempts = 4, second_pass_keys = 200;
-  static constexpr std::chrono::milliseconds second_pass_time{2000}, counting_time{2000}, longest_pause{500};
+  static constexpr std::chrono::milliseconds second_pass_time{2000}, counting_time{2000}, confirmation_time{1000},
+      longest_pause{500};
 
   struct Reader {
     ClientProcess process;
@@ -99,11 +100,16 @@ class KeyReaders {
       const std::string missing = is_ok && options_.writes != nullptr ? options_.writes->missing_from(completion) : "";
       if (is_ok ? missing.empty() : !fails_over && completion.error == not_leader) co_return true;
       const std::chrono::nanoseconds elapsed = Clock::now() - began;
-      const bool waits = required_[key] && options_.within.count() > 0 && !options_.interrupted();
-      if (attempts >= min_attempts && (!waits || !result_.failure.empty())) co_return false;
-      if (attempts >= min_attempts && elapsed >= options_.within) {
-        give_up(completion, missing, fails_over);
-        co_return false;
+      // A linearizable read has already failed its check. Further reads only show whether the write is gone for good.
+      const bool is_violation = is_ok && !options_.writes->allows_stale_reads(completion);
+      const std::chrono::nanoseconds within = is_violation ? confirmation_time : options_.within;
+      const bool waits = required_[key] && within.count() > 0 && !options_.interrupted();
+      if (is_violation && !std::exchange(fails_over, true)) attempts = 0;
+      if (attempts >= std::max(min_attempts, is_violation ? node_count_ : 0)) {
+        const bool is_proven = waits && elapsed >= within;
+        if (is_proven && is_ok && completion.key) result_.lost_keys.push_back(*completion.key);
+        if (is_proven && result_.failure.empty()) give_up(completion, missing, fails_over);
+        if (is_proven || !waits || (!result_.failure.empty() && !is_violation)) co_return false;
       }
       if (fails_over) reader.node = (reader.node + 1) % node_count_;
       timeout = std::max(timeout, std::min(2 * timeout, options_.within / 4));  // the load's may be short on purpose

@@ -66,6 +66,7 @@ asio::awaitable<void> read_until_served(RecordedClient& client, ClientProcess pr
     }
     if (!was_cut_short(completion, remaining < bound.timeout) || recovery.last_error.empty()) {
       recovery.last_error = completion.error;
+      recovery.last_failure = completion.index;
     }
     recovery.ended = bound.has_ended && bound.has_ended(recovery.node);
     if (recovery.ended) co_return;

@@ -11,7 +11,7 @@ inline constexpr std::string_view key_marker = "scenario-";
 // These longer prefixes also name the model by which a key is checked, whatever the workload of the run is.
 inline constexpr std::string_view step_register_prefix = "scenario-register.";
 inline constexpr std::string_view step_counter_prefix = "scenario-counter.";
-// Written to find out whether the cluster serves, and never read.
+// Written to find out whether the cluster serves. The history has no operation on it.
 inline constexpr std::string_view probe_key = "ordeal-probe";
 
 // The prefix may follow another one, which places the key in the group under test.

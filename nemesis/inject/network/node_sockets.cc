@@ -13,6 +13,16 @@
 #include "os/procfs.h"
 
 namespace ordeal::nemesis {
+namespace {
+
+// The argument of bind() or connect(); empty if it cannot be read.
+SocketName name_in(const seccomp_notif& call) {
+  SocketName given;
+  const std::size_t size = std::min<std::size_t>(static_cast<socklen_t>(call.data.args[2]), sizeof(sockaddr_in6));
+  return read_memory(static_cast<pid_t>(call.pid), call.data.args[1], given.storage(), size) ? given : SocketName();
+}
+
+}  // namespace
 
 NodeSockets::NodeSockets(Relay& relay, const std::string& address)
     : relay_(relay), address_(ipv4_number(address.c_str())) {}
@@ -38,6 +48,8 @@ void NodeSockets::handle(const seccomp_notif& call, const CallListener& listener
   if (copy != copies_.end()) {
     if (call.data.nr != SYS_listen) error = bind_or_connect(call, copy->second.socket.get());
     if (call.data.nr != SYS_bind && error != ECONNREFUSED) copies_.erase(copy);  // a refused socket may try again
+  } else if (call.data.nr == SYS_bind && name_in(call).address().value_or(SocketAddress()).port != 0) {
+    relay_.may_be_bypassed = true;  // it is no TCP socket
   }
   listener.respond(call.id, error.value_or(0), /*let_through=*/!error);
 }
@@ -58,9 +70,7 @@ void NodeSockets::create(const seccomp_notif& call, const CallListener& listener
 }
 
 std::optional<int> NodeSockets::bind_or_connect(const seccomp_notif& call, int socket) {
-  SocketName given;
-  const std::size_t size = std::min<std::size_t>(static_cast<socklen_t>(call.data.args[2]), sizeof(sockaddr_in6));
-  if (!read_memory(static_cast<pid_t>(call.pid), call.data.args[1], given.storage(), size)) return std::nullopt;
+  const SocketName given = name_in(call);
   const std::optional<SocketAddress> address = given.address();
   if (!address) return std::nullopt;
   const bool binds = call.data.nr == SYS_bind;

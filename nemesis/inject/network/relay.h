@@ -11,6 +11,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -38,6 +39,9 @@ class Relay {
   bool serves(std::uint32_t address) const;
   // Connects a node's socket to another node through the relay. Returns 0 or the errno for that node.
   int connect(int socket, std::uint32_t from, std::uint32_t to, std::uint16_t port);
+
+  // Whether a node has bound a port for UDP, so that some of its traffic may pass every fault.
+  std::atomic<bool> may_be_bypassed = false;
 
   // These must not outlive the relay.
   std::unique_ptr<Firewall> firewall(int handle);
