@@ -22,7 +22,7 @@ harness_library(record
     events/history_digest.cc events/inferred_leader.cc events/machine_strain.cc events/operation_window.cc
     events/operations.cc events/reason_for_end.cc events/recorded_losses.cc events/run_events.cc
     events/snapshots_seen.cc events/time_slices.cc
-    logs/crash_lines.cc logs/log_alarms.cc logs/log_excerpt.cc logs/log_limit.cc logs/log_tail.cc logs/log_template.cc
+    logs/crash_lines.cc logs/crash_signature.cc logs/log_alarms.cc logs/log_excerpt.cc logs/log_limit.cc logs/log_tail.cc logs/log_template.cc
     logs/log_time.cc logs/repeated_line.cc logs/sanitizer_reports.cc logs/sdk_assertions.cc logs/timed_log.cc
     redaction/credentials.cc redaction/printable.cc redaction/secrets.cc
     results/accesses.cc results/rate.cc results/results.cc results/results_json.cc results/stored_json.cc
@@ -42,7 +42,7 @@ ordeal_test(harness_record_test PART_OF harness_test
     events/recorded_losses_test.cc events/recorder_test.cc events/run_events_test.cc events/snapshots_seen_test.cc
     events/time_slices_test.cc
     history/history_directory_test.cc history/history_source_test.cc history/open_bytes_test.cc
-    logs/crash_lines_test.cc logs/log_alarms_test.cc logs/log_excerpt_test.cc logs/log_limit_test.cc
+    logs/crash_lines_test.cc logs/crash_signature_test.cc logs/log_alarms_test.cc logs/log_excerpt_test.cc logs/log_limit_test.cc
     logs/log_tail_test.cc logs/log_template_test.cc logs/log_time_test.cc
     redaction/printable_test.cc redaction/secrets_test.cc
     results/rate_test.cc results/results_json_test.cc results/results_test.cc results/run_samples_test.cc

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checker/pipeline/check_kind.h"
-#include "harness/verdict/diagnosis/crash_signature.h"
+#include "harness/record/logs/crash_signature.h"
 
 namespace ordeal::harness {
 

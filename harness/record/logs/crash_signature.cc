@@ -1,4 +1,4 @@
-#include "harness/verdict/diagnosis/crash_signature.h"
+#include "harness/record/logs/crash_signature.h"
 
 #include <re2/re2.h>
 

@@ -1,4 +1,4 @@
-#include "harness/verdict/diagnosis/crash_signature.h"
+#include "harness/record/logs/crash_signature.h"
 
 #include <gtest/gtest.h>
 
