@@ -49,6 +49,10 @@ class StoredFiles(Project):
         self.expect(1, "scenario", self.scenario(write(1), POWER_FAILURE, READ), "--deterministic", "--run-dir=run")
         self.expect(0, "explain", "run", "--budget=1m", "--runs=6")
         run = self.root / "run"
+        (run / "experiments.json").write_text(json.dumps({  # measuring them would take a minute
+            "script": "the scenario", "baseline": {"failed": 9, "runs": 9}, "is_complete": True,
+            "all": [{"factor": "fault_kind", "subject": "power-failure", "description": "a power failure", "step": 0,
+                     "with": {"failed": 9, "runs": 9}, "without": {"failed": 0, "runs": 9}}]}))
         replay, report = ("replay", "run", "--times=1"), ("report", "run")
         for name, field, maps, command, says in [
                 ("test.json", "accepts_new_client", ["environment"], replay, "identical"),

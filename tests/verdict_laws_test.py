@@ -39,7 +39,10 @@ DIMENSIONS = {
     "alarm": ["store_1 lost an entry", {"matches": "store_1 .* entry"}],  # store_1 is also a password
     "workload": ["built-in", "built-in", "verifier", "history"],
     "isolation": ["required", "none"],  # only in real time
+    "known": [None, "warns", "races-elsewhere", "n3-panics-once"],  # a second defect, which a campaign lists
 }
+KNOWN = [{"failure": "log-alarms/warn-slow-apply-loop/*"}, {"failure": "exits/panic-send-on-closed-channel/*"},
+         {"failure": "sanitizers/data-race-in-main-compact-and-main-status/any-fault"}]
 
 
 def sidecar(script, **keys):
@@ -150,7 +153,7 @@ class Project(unittest.TestCase):
 
 class Property(Project):
     def describe(self, case):
-        keys = {"log-alarms": [case.alarm], **case.probes, **TOPOLOGIES[case.topology]}
+        keys = {"log-alarms": [case.alarm, "slow apply"], **case.probes, **TOPOLOGIES[case.topology]}
         if case.client == "adapter":
             keys.update(client="adapter", adapter=["${here}/launch"], http=None)
         if case.captures:
@@ -179,7 +182,9 @@ class Property(Project):
         return self.scenario(*steps, *wipe, nodes=3)
 
     def check(self, case):
-        traits = [case.keys] + [case.defect, case.later] * case.is_broken
+        known = None if case.command == "single" else case.known
+        traits = [case.keys, known] + [case.defect, case.later] * case.is_broken
+        (self.root / "known.yaml").write_text(json.dumps(KNOWN))
         code = int(case.is_broken)
         simulates = case.clock == "simulated" or (case.clock == "auto" and case.command == "single")
         self.environment = {"ORDEAL_ISOLATION": "required" if simulates else case.isolation}
@@ -191,12 +196,13 @@ class Property(Project):
                                *["--deterministic"] * simulates)
         filler = self.scenario(*[write(1)] * (case.workload == "built-in"), {"sleep": "500ms"}, name="filler", nodes=3)
         mode = {"simulated": True, "auto": "auto", "real": False}[case.clock]
-        campaign = self.campaign(test, filler, seeds=[case.seed], deterministic=mode, replays=int(mode is not False))
+        campaign = self.campaign(test, filler, seeds=[case.seed], deterministic=mode, replays=int(mode is not False),
+                                 known="known.yaml")
         if case.command == "shards":
             for shard in "12":
                 self.expect((0, 1, 2), *campaign, f"--shard={shard}/2", f"--store=shard-{shard}")
                 self.move_checkout()
-            return self.expect(code, "campaign", "merge", "shard-1", "shard-2")
+            return self.expect(code, "campaign", "merge", "shard-1", "shard-2", "--known=known.yaml")
         if case.command == "rebuilt":
             self.build(*[] if case.is_broken else [case.defect])
         if case.command != "campaign":

@@ -183,7 +183,9 @@ std::vector<AuxiliaryRun> prepare_builds(Campaign& campaign, const CampaignOptio
 
 void print_run(const RunRow& run) {
   if (run.plan == sweep_scenario && run.outcome == RunStatus::passed) return;  // there are thousands
-  const std::string& detail = is_conclusive(run.outcome) ? run.fingerprint : run.why;
+  std::string detail = is_conclusive(run.outcome) ? "" : run.why;
+  for (const RunFailure& failure : run.failures)
+    detail += (detail.empty() ? "" : ", ") + failure.fingerprint + (failure.is_known ? " (known)" : "");
   const std::string build = run.build == "as installed" ? "the default binary" : run.build;  // stores have that name
   print_progress(fmt::format("{:>6}  {:<12}  {} on {}, seed {}{}{}", run.number, label_of(run.outcome), run.plan, build,
                              run.seed, detail.empty() ? "" : "; ", detail));
@@ -243,20 +245,15 @@ CampaignSummary execute_campaign(const CampaignRequest& flags) {
   leave_out_unsupported(campaign, say);
   SlurmOptions slurm = slurm_options(flags);
   const std::vector<KnownFailure> known = known_failures(campaign.known);
-  const auto is_known = [&](const std::string& fingerprint) {
-    return find_known(known, fingerprint, today()) != nullptr;
-  };
+  const auto has_new_failure = [&](const RunRow& run) { return !are_known(known, run.failures, today()); };
   CampaignOptions options{.batch = {.jobs = campaign.jobs},
                           .store = flags.store,
                           .shard = shard_of(flags.shard),
                           .scratch = flags.scratch,
-                          .is_enough =
-                              [&](const RunRow& run) {
-                                return flags.stop_on_failure && run.outcome == RunStatus::failed &&
-                                       !is_known(run.fingerprint);
-                              },
+                          .is_enough = [&](const RunRow& run) { return flags.stop_on_failure && has_new_failure(run); },
                           .say = say,
-                          .is_known = is_known};
+                          .has_new_failure = has_new_failure,
+                          .known = patterns_in_force(known, today())};
   remember_interruptions();
   const os::Descriptor lock =
       locked(fs::absolute(flags.store) / "campaigns" / campaign.name, std::chrono::seconds(flags.resume ? 60 : 0));
@@ -277,7 +274,7 @@ CampaignSummary execute_campaign(const CampaignRequest& flags) {
     index.begin_attempt(row.id, known);
     for (const Problem& problem : failed_builds) index.add_problem(row.id, problem);
     for (const GitBuild& build : git_builds) index.set_git_build(row.id, build);
-    Ledger ledger(index, row, {options.shard, is_known, print_run});
+    Ledger ledger(index, row, {options.shard, print_run});
     for (const AuxiliaryRun& run : preparations) ledger.add(run);
     run_to_the_end(campaign, row, slurm, options, index, ledger);
   } catch (const std::exception& error) {

@@ -7,6 +7,7 @@
 #include "harness/record/directory/compact_directory.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/run/run_life.h"
+#include "harness/verdict/diagnosis/symptom.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -17,22 +18,9 @@ Ledger::Ledger(CampaignIndex& index, CampaignRow campaign, Options options)
       options_(std::move(options)),
       next_auxiliary_(last_numbered_run + options_.shard.k) {
   for (const RunRow& run : index.find_runs({.campaign = campaign_.id, .verdict = "failed"}, INT32_MAX)) {
-    seen_.emplace(run.build, run.fingerprint);
+    for (const RunFailure& failure : run.failures) seen_.emplace(run.build, failure.fingerprint);
     if (run.number >= next_auxiliary_) next_auxiliary_ = run.number + options_.shard.n;
   }
-}
-
-// The fingerprint and the reason. A row has only one, so a frequent or known failure must not hide another of its run.
-std::pair<std::string, std::string> Ledger::most_novel_failure(const std::string& build,
-                                                               const RunOutcome& outcome) const {
-  const auto familiarity = [&](const std::string& one) {
-    return std::pair(options_.is_known(one), seen_.contains({build, one}));
-  };
-  std::pair chosen(outcome.results->fingerprint, outcome.reason);
-  for (const auto& other : outcome.results->other_fingerprints) {
-    if (familiarity(other.first) < familiarity(chosen.first)) chosen = other;
-  }
-  return chosen;
 }
 
 RunRow Ledger::add(RunRow run, const RunOutcome& outcome, const Behaviors& behaviors) {
@@ -43,20 +31,16 @@ RunRow Ledger::add(RunRow run, const RunOutcome& outcome, const Behaviors& behav
   run.why = outcome.reason;
   run.bytes = bytes_of(directory);
   run.kept = !exists(directory.path()) ? Kept::nothing : is_reduced ? Kept::results : Kept::all;
-  std::optional<Results> results = outcome.results;
-  if (outcome.status == RunStatus::failed) {
-    std::tie(results->fingerprint, run.why) = most_novel_failure(run.build, outcome);
-    seen_.emplace(run.build, results->fingerprint);
-  }
-  if (results) record_results(*results, run);
-  index_.add_run(campaign_.id, run, results, behaviors);
+  if (outcome.results) record_results(*outcome.results, run);
+  for (const RunFailure& failure : run.failures) seen_.emplace(run.build, failure.fingerprint);
+  index_.add_run(campaign_.id, run, outcome.results, behaviors);
   options_.added(run);
   return run;
 }
 
 void Ledger::add(const AuxiliaryRun& run) {
-  if (run.outcome.status != RunStatus::failed ||
-      seen_.contains({run.build, most_novel_failure(run.build, run.outcome).first}))
+  const auto was_seen = [&](const RunFailure& failure) { return seen_.contains({run.build, failure.fingerprint}); };
+  if (run.outcome.status != RunStatus::failed || std::ranges::all_of(failures_in(*run.outcome.results), was_seen))
     return;
   const RunRow row{.number = next_auxiliary_,
                    .plan = run.purpose,

@@ -27,7 +27,6 @@ class Ledger {
  public:
   struct Options {
     Shard shard;
-    std::function<bool(const std::string& fingerprint)> is_known;
     std::function<void(const RunRow&)> added;
   };
   Ledger(CampaignIndex& index, CampaignRow campaign, Options options);
@@ -38,8 +37,6 @@ class Ledger {
   void add(const AuxiliaryRun& run);
 
  private:
-  std::pair<std::string, std::string> most_novel_failure(const std::string& build, const RunOutcome& outcome) const;
-
   CampaignIndex& index_;
   const CampaignRow campaign_;
   const Options options_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <re2/re2.h>
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -96,6 +97,17 @@ std::string definition_of(const Campaign& campaign) {
     if (plan.share > 0) text += fmt::format(" share {:.6g}", plan.share);
   }
   return campaign.deterministic ? text + deterministic_mark : text;
+}
+
+std::vector<std::string> entries_in(const std::string& definition) {
+  static const RE2 entry(R"(; ([^;]+?) [\d.e+-]+ \d+(?: share [\d.e+-]+)?(?:;|$))");
+  std::vector<std::string> names;
+  std::string name;
+  for (re2::StringPiece rest(definition); RE2::FindAndConsume(&rest, entry, &name);) {
+    names.push_back(name);
+    if (!rest.empty()) rest = {rest.data() - 1, rest.size() + 1};  // the next entry begins with that semicolon
+  }
+  return names;
 }
 
 bool defines_search(const std::string& definition) {

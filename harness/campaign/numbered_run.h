@@ -37,6 +37,7 @@ std::optional<NumberedRun> numbered_run(const Campaign& campaign, std::uint64_t 
 // Describes what, apart from the campaign's seed, determines its runs. All shards of a campaign have the same text.
 std::string definition_of(const Campaign& campaign);
 inline constexpr const char* deterministic_mark = "; deterministic";  // ends such a definition
+std::vector<std::string> entries_in(const std::string& definition);   // their names
 bool defines_search(const std::string& definition);  // the campaign generates scenarios from seeds that it draws
 
 // This is machine k of n; k begins at 1.

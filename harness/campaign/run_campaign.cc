@@ -110,6 +110,7 @@ class LocalCampaign {
                             .folder = fmt::format("{}/{:05}", row_.folder, run.number)};
     RunSpec spec = scheduler_.start(left, reserved_);
     if (campaign_.plans[run.plan].file == sweep_scenario) running_[run.number].seed = spec.test.seed();
+    spec.test.known = options_.known;
     coverage_.prepare(run.build, spec);
     spec.directory = fs::absolute(options_.store) / running_[run.number].folder;
     if (options_.scratch.empty()) return spec;
@@ -123,11 +124,12 @@ class LocalCampaign {
   // The journal of a sweep also holds the failures that earlier commands have found in the same build.
   void add_earlier_sweep_failures() {
     for (const auto& [build, sweep] : scheduler_.sweeps()) {
-      for (const auto& [fingerprint, failure] : sweep.report().failures) {
+      for (const auto& [key, failure] : sweep.report().failures) {
         const RunDirectory directory(sweep.directory() / failure.result.run);
         const bool is_kept = fs::exists(directory.results());
         Results results = is_kept ? results_in(directory) : Results();
-        results.fingerprint = fingerprint;
+        results.fingerprint = failure.result.fingerprint;
+        results.failures = failure.result.failures;
         results.verdict = static_cast<checker::Verdict>(failure.result.verdict);
         ledger_.add({"earlier sweep",
                      campaign_.builds[build].name,
@@ -181,7 +183,7 @@ class LocalCampaign {
     index_.spend(row_.id, spent().count());
     const std::uint64_t expected = scheduler_.finish(run.id, outcome).disk_bytes;
     overhead_ = std::max(overhead_, row.bytes - std::min(row.bytes, expected));
-    if (row.outcome == RunStatus::failed && !options_.is_known(row.fingerprint)) reserved_ = study_reserve(campaign_);
+    if (options_.has_new_failure(row)) reserved_ = study_reserve(campaign_);
     if (!passed) shrink_store(campaign_, options_.store, index_);
     if (harness_failed && checked_ == 0 && ++harness_failures_ >= max_failures_without_verdict)
       end_ = CampaignEnd::hopeless;

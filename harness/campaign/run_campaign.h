@@ -27,7 +27,8 @@ struct CampaignOptions {
   std::filesystem::path scratch{};  // where runs are executed, on a disk of this machine; empty: in the store
   std::function<bool(const RunRow& run)> is_enough;  // true: the campaign ends after this run
   std::function<void(const std::string& line)> say;
-  std::function<bool(const std::string& fingerprint)> is_known = [](const std::string&) { return false; };
+  std::function<bool(const RunRow& run)> has_new_failure = [](const RunRow& run) { return !run.failures.empty(); };
+  std::vector<std::string> known{};  // for Test::known
 };
 
 // hopeless: none of the first runs came to a verdict.

@@ -48,7 +48,10 @@ void confirm_failure(const Campaign& campaign, RunRow run, const RunDirectory& f
 void replay_failure(const Campaign& campaign, const RunRow& run, const RunDirectory& folder,
                     std::optional<Clock::time_point> end, CampaignIndex& index, Ledger& ledger) {
   const auto add_other_failure = [&](const RunSpec& replay, const RunOutcome& outcome) {
-    if (outcome.results && anomaly_of_symptom(symptom_of(*outcome.results)) != anomaly_of_symptom(run.symptom))
+    const auto is_other = [&](const RunFailure& one) {
+      return anomaly_of_symptom(one.symptom) != anomaly_of_symptom(run.symptom);
+    };
+    if (outcome.results && std::ranges::any_of(outcome.results->failures, is_other))
       ledger.add({"replay", run.build, replay.directory, outcome});
   };
   BatchOptions batch{.jobs = campaign.jobs, .observe = add_other_failure};
@@ -94,9 +97,10 @@ std::vector<RunRow> runs_to_explain(const CampaignSummary& night) {
   std::vector<RunRow> runs;
   for (const FailureGroup& group : night.failures) {
     const RunRow run = std::ranges::min(group.runs, {}, [](const RunRow& one) {
-      return std::tuple(!one.cause.was_tested, one.kept != Kept::all, one.load_s);
+      return std::tuple(one.is_further_failure, !one.cause.was_tested, one.kept != Kept::all, one.load_s);
     });
-    if (!group.is_known && !run.cause.was_tested && run.kept == Kept::all) runs.push_back(run);
+    if (!group.is_known && !run.is_further_failure && !run.cause.was_tested && run.kept == Kept::all)
+      runs.push_back(run);
   }
   return runs;
 }
@@ -144,7 +148,8 @@ void study_failures(const Campaign& campaign, const std::function<CampaignSummar
   }
   std::vector<RunRow> runs;
   for (const FailureGroup& group : night.failures) {
-    if (!group.is_known && group.runs.front().kept == Kept::all) runs.push_back(group.runs.front());
+    const RunRow& run = group.runs.front();
+    if (!group.is_known && !run.is_further_failure && run.kept == Kept::all) runs.push_back(run);
   }
   for (const RunRow& run : runs)
     replay_failure(campaign, run, RunDirectory(store / run.folder), end_of_replays, index, ledger);

@@ -15,6 +15,27 @@
 
 namespace ordeal::harness {
 
+namespace {
+
+// The arguments that decide what is tested.
+std::vector<std::string> campaign_arguments(const CampaignRequest& flags) {
+  if (flags.words.front() == "merge") return {};
+  std::vector<std::string> arguments{"campaign", flags.words.front()};
+  const auto add = [&](const char* flag, const std::string& value) {
+    if (!value.empty()) arguments.insert(arguments.end(), {flag, value});
+  };
+  add("--target", flags.target);
+  for (const std::string& binary : flags.binaries) add("--binary", binary);
+  for (const std::string& name : flags.left_out) add("--without", name);
+  add("--known", flags.known);
+  if (flags.store != CampaignRequest().store) add("--store", flags.store);
+  if (flags.deterministic || flags.real_time)
+    arguments.emplace_back(flags.real_time ? "--real-time" : "--deterministic");
+  return arguments;
+}
+
+}  // namespace
+
 Action declare_campaign(CLI::App& app) {
   auto flags = std::make_shared<CampaignRequest>();
   app.add_option("CAMPAIGN", flags->words,
@@ -83,13 +104,13 @@ Action declare_campaign(CLI::App& app) {
       "Exit codes:\n"
       "  0    The campaign passed\n"
       "  1    The campaign found a new failure\n"
-      "  2    Incomplete: interrupted, a build or shard is missing, or no run was conclusive\n"
+      "  2    Incomplete: interrupted, a build or shard is missing, or a part of it never reached a verdict\n"
       "  254  Usage error\n"
       "  255  Harness failure in the campaign or in one of its runs");
   return [flags] {
-    return run_and_report({flags->words.front(), flags->store, flags->notify, flags->json}, [&] {
-      return flags->words.front() == "merge" ? merge_stores(*flags) : execute_campaign(*flags);
-    });
+    return run_and_report(
+        {flags->words.front(), flags->store, flags->notify, flags->json, campaign_arguments(*flags)},
+        [&] { return flags->words.front() == "merge" ? merge_stores(*flags) : execute_campaign(*flags); });
   };
 }
 

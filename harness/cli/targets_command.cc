@@ -87,7 +87,7 @@ Action declare_targets(CLI::App& app) {
   const std::string footer =
       "Example: ordeal targets check configs/targets/raftd.yaml\n"
       "\nExit codes:\n"
-      "  0    The target passed all tests\n"
+      "  0    No test failed\n"
       "  254  Usage error, invalid target file or unusable executable; no node was started\n"
       "  255  The cluster did not start, or a test failed";
   app.footer(footer);

@@ -283,7 +283,11 @@ class SandboxedRun {
     const std::optional<checker::Finding> violation = online_->violation();
     if (!violation) return;
     violation_reported_ = true;
-    violated_ = !test_.policy.keep_going;
+    // The fingerprint comes only with the final check, so any known failure of this check lets the run continue.
+    const bool may_be_known = std::ranges::any_of(test_.known, [&](const std::string& pattern) {
+      return pattern.starts_with(violation->check + "/") || fingerprint_matches(pattern, violation->check);
+    });
+    violated_ = !test_.policy.keep_going && !may_be_known;
     if (violated_) faults_->abort();
     session_.tell_violation(*violation, /*ends_load=*/violated_);
     if (!violated_) return;  // pausing all nodes for a copy would be a fault of its own

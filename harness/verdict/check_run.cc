@@ -15,6 +15,7 @@
 #include "checker/groups/group_status.h"
 #include "checker/pipeline/check_kind.h"
 #include "checker/pipeline/other_keys.h"
+#include "harness/record/directory/test_files.h"
 #include "harness/record/history/history_source.h"
 #include "harness/record/logs/crash_lines.h"
 #include "harness/record/logs/repeated_line.h"
@@ -22,8 +23,8 @@
 #include "harness/verdict/check_of_load.h"
 #include "harness/verdict/diagnosis/failing_group.h"
 #include "harness/verdict/diagnosis/failure_title.h"
+#include "harness/verdict/diagnosis/failures.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
-#include "harness/verdict/diagnosis/fingerprint.h"
 #include "harness/verdict/driver_history.h"
 #include "harness/verdict/exercise_check.h"
 #include "harness/verdict/failure_evidence.h"
@@ -32,6 +33,7 @@
 #include "harness/verdict/obligations.h"
 #include "harness/verdict/outside_files.h"
 #include "harness/verdict/raft_finding.h"
+#include "harness/verdict/reconcile_findings.h"
 #include "harness/verdict/resources/machine.h"
 #include "harness/verdict/run_checks.h"
 #include "harness/verdict/run_coverage.h"
@@ -107,18 +109,16 @@ class FinalCheck {
     const std::vector<Finding> without_excuses = results.findings;
     permit_data_loss(stages_, results.findings);
     for (const std::chrono::nanoseconds time : stages_.excuses_began) keep_failures_before(time, without_excuses);
+    if (input_.target.checks_sanitizers)
+      violations_[check_name(CheckKind::sanitizers)] =
+          add_sanitizer_finding(read_sanitizer_reports(input_.folder.path()), results);
+    reconcile_findings(stages_, out_.history.faults(), results.findings);
     for (const Finding& finding : results.findings) results.verdict = checker::worse(results.verdict, finding.verdict);
     if (results.verdict != Verdict::invalid) {
       results.other_keys.clear();
       results.broken_rule.reset();
     }
-    Results as_recorded = results;
-    as_recorded.exits = stages_.exits;  // fingerprints depend on the last lines in the history
-    results.fingerprint = fingerprint_of(as_recorded, out_.history.faults(), anomalies_);
-    results.other_fingerprints = fingerprints_of_other_exits(as_recorded, results.fingerprint);
-    if (const Target& target = input_.target; target.checks_sanitizers)
-      add_sanitizer_finding(read_sanitizer_reports(input_.folder.path()),
-                            {target.log_alarms, target.log_alarm_patterns}, results);
+    add_failures(results, violations_, out_.history.faults(), stages_, read_known_patterns(input_.folder));
     name_failing_groups(results, out_.history);
     add_failure_title(results, out_.history, stages_);
     if (results.outage) results.outage->logged = repeated_log_lines(input_.folder.path(), *results.outage, timing_);
@@ -180,8 +180,7 @@ class FinalCheck {
       const auto proven = std::ranges::find(before.findings, finding.check, &Finding::check);
       if (proven == before.findings.end() || proven->verdict < Verdict::unavailable) continue;
       finding = *proven;
-      if (earlier->anomalies_.contains(finding.check))
-        anomalies_[finding.check] = earlier->anomalies_.at(finding.check);
+      violations_[finding.check] = earlier->violations_[finding.check];
       if (stages_.loss_permitted) out_.results.other_keys = before.other_keys;
       if (stages_.loss_permitted || kind == CheckKind::raft) out_.results.broken_rule = before.broken_rule;
     }
@@ -213,15 +212,17 @@ class FinalCheck {
     if (name == stage::load_ended) out_.history.load_ended(event.time);
   }
 
-  void add(std::optional<Finding> finding) {
-    if (finding) out_.results.findings.push_back(std::move(*finding));
+  void add(std::optional<Finding> finding, const std::string& anomaly = "") {
+    if (!finding) return;
+    if (finding->verdict >= Verdict::unavailable)
+      violations_.try_emplace(finding->check, 1, violation_in(*finding, anomaly));
+    out_.results.findings.push_back(std::move(*finding));
   }
 
   void add_result(const checker::CheckResult& result) {
     const Finding& finding = result.finding;
     if (result.failure) out_.internal_errors.push_back(fmt::format("{}: {}", finding.check, finding.summary));
-    if (!result.anomaly.empty()) anomalies_.emplace(finding.check, result.anomaly);
-    add(finding);
+    add(finding, result.anomaly);
   }
 
   checker::LinearizableOptions options_from_now(std::chrono::nanoseconds time_limit) const {
@@ -251,6 +252,9 @@ class FinalCheck {
     if (!names_key || !check.spec().keys_are_independent || std::exchange(has_other_keys_, true)) return;
     out_.results.other_keys =
         findings_of_other_keys(check.spec(), result, events_, options_from_now(std::chrono::seconds(5)));
+    for (const Finding& other : out_.results.other_keys) {
+      if (result.anomaly.empty() && other.witness) violations_[finding.check].push_back(violation_in(other));
+    }
   }
 
   void check_assertions() {
@@ -259,15 +263,16 @@ class FinalCheck {
       std::erase_if(assertions.failures, [&](const FailedSdkAssertion& failure) {
         return !stages_.failed_assertions.contains(failure.place);
       });
+    violations_[check_name(CheckKind::assertions)] = failed_sdk_assertions(assertions, stages_.damaged);
     if (const auto result = check_sdk_assertions(assertions, stages_.damaged)) add_result(*result);
     add_sdk_coverage(assertions, out_.results.coverage);
     if (input_.target.test && !stages_.setup_crashed) check_commands(assertions.has_checked);
   }
 
-  // It follows the assertions, which make the better fingerprint if both fail.
   void check_commands(bool has_assertions) {
     const TestSpec& test = *input_.target.test;
     const RunIntent intent = stages_.intent_or_default();
+    violations_[check_name(CheckKind::commands)] = commands_.violations(test);
     add_result(commands_.result(
         {.test = test,
          .faults = out_.history.faults(),
@@ -283,7 +288,7 @@ class FinalCheck {
     Results& results = out_.results;
     RaftFinding raft = check_raft_events(input_.folder.path(), *input_.target.raft_events, stages_.damaged, timing_,
                                          input_.target.roles, options_from_now(plan_.check_time_limit));
-    if (raft.broken_rule) anomalies_[raft.finding.check] = raft.broken_rule->rule;
+    if (raft.broken_rule) violations_[raft.finding.check] = {violation_in(raft.finding, raft.broken_rule->rule)};
     results.findings.insert(raft.broken_rule ? results.findings.begin() : results.findings.end(), raft.finding);
     results.broken_rule = std::move(raft.broken_rule);
   }
@@ -300,11 +305,11 @@ class FinalCheck {
             Finding{name, Verdict::not_exercised, "a node crashed while the cluster was being set up, so no load ran"});
       case CheckKind::complete:
         return add(check_completeness(plan_, stages_));
-      case CheckKind::steps:
-        for (const ExecutedStep& step : stages_.steps) {  // the last counts, since it ended the scenario
-          if (step.result == StepResult::failed) anomalies_[name] = step.text;
-        }
-        return add(check_steps(plan_, stages_));
+      case CheckKind::steps: {
+        std::string failed;  // the last counts, since it ended the scenario
+        for (const ExecutedStep& step : stages_.steps) failed = step.result == StepResult::failed ? step.text : failed;
+        return add(check_steps(plan_, stages_), failed);
+      }
       case CheckKind::operations:
       case CheckKind::status:
         for (const checker::Check& check : checks_) {
@@ -317,15 +322,17 @@ class FinalCheck {
       case CheckKind::availability:
         return conclude(availability_);
       case CheckKind::log_alarms:
-        return add_result(checker::guarded_result(name, [&] {
+        add_result(checker::guarded_result(name, [&] {
           return checker::CheckResult{{check_logs(input_.target, input_.folder, stages_.damaged, timing_)}};
         }));
+        violations_[name] = alarms_in(out_.results.findings.back());
+        return;
       case CheckKind::exits:
+        violations_[name] = crashes_among(out_.results.exits, stages_.exits, out_.history.roles());
         return add(check_exits(out_.results.exits));
       case CheckKind::growth:
         if (growth_.samples() == 0) return;
-        anomalies_[name] = growth_.anomaly();
-        return add(growth_.finding({}));
+        return add(growth_.finding({}), growth_.anomaly());
       case CheckKind::steady_leader:
         return add(judge_steady_leader(is_enabled(CheckKind::steady_leader), steady_leader_.judged()));
       case CheckKind::exercised:
@@ -376,7 +383,7 @@ class FinalCheck {
   OutsideFiles outside_files_;
   CommandCheck commands_;
   FailpointHits failpoint_hits_;
-  Anomalies anomalies_;
+  Violations violations_;
   bool has_group_status_ = false;
   bool has_other_keys_ = false;  // they are reported for the first failing check only
   CheckedRun out_;

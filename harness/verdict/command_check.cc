@@ -112,6 +112,19 @@ checker::CheckResult CommandCheck::result(const Context& context) const {
   return worst;
 }
 
+std::vector<Violation> CommandCheck::violations(const TestSpec& test) const {
+  std::vector<Violation> violations;
+  for (const Verdict verdict : {Verdict::invalid, Verdict::unavailable}) {
+    for (const auto& [number, one] : invocations_) {
+      const CommandFailure failure = failure_of_command(one.last, test);
+      if (failure.verdict != verdict) continue;
+      const checker::CheckResult result = result_of_failure(one.last, failure);
+      violations.push_back(violation_in(result.finding, result.anomaly));
+    }
+  }
+  return violations;
+}
+
 checker::Finding CommandCheck::finding_without_failure(const Context& context) const {
   const std::vector<Invocation> under_faults = drivers();
   const auto overlapped = std::ranges::count_if(context.faults, [&](const FaultSpan& fault) {

@@ -16,6 +16,7 @@
 #include "harness/record/events/command_event.h"
 #include "harness/record/events/fault_spans.h"
 #include "harness/record/results/results.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
 
 namespace ordeal::harness {
 
@@ -38,6 +39,7 @@ class CommandCheck {
   void observe(const checker::Event& event);
 
   checker::CheckResult result(const Context& context) const;
+  std::vector<Violation> violations(const TestSpec& test) const;  // of all failed commands, the worst first
   void add_coverage(RunCoverage& coverage) const;
   std::vector<Invocation> drivers() const;  // in the order of their starts; without any, the `anytime` commands
   std::chrono::nanoseconds monotonic_zero() const { return monotonic_zero_; }  // CLOCK_MONOTONIC at time 0

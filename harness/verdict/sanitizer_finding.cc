@@ -9,20 +9,18 @@
 namespace ordeal::harness {
 namespace {
 
-// A bug has the same fingerprint under every fault.
-std::string fingerprint_of_report(const SanitizerReport& report) {
+std::string anomaly_of_report(const SanitizerReport& report) {
   static const RE2 separator("[^a-z0-9]+");
   std::string name = boost::to_lower_copy(report.name());
   RE2::GlobalReplace(&name, separator, "-");
   if (name.ends_with('-')) name.pop_back();
-  return fmt::format("{}/{}/any-fault", check_name(checker::CheckKind::sanitizers), name);
+  return name;
 }
 
 }  // namespace
 
-void add_sanitizer_finding(const std::vector<SanitizerReport>& reports, const AlarmMatcher& alarms, Results& results) {
-  if (reports.empty()) return;
-  const bool has_failed = !results.fingerprint.empty();
+std::vector<Violation> add_sanitizer_finding(const std::vector<SanitizerReport>& reports, Results& results) {
+  std::vector<Violation> violations;
   checker::Finding finding{check_name(checker::CheckKind::sanitizers), checker::Verdict::invalid};
   for (const SanitizerReport& report : reports) {
     const std::string sentence = fmt::format("{} reported: {} ({})", report.node, report.name(), report.place);
@@ -32,14 +30,16 @@ void add_sanitizer_finding(const std::vector<SanitizerReport>& reports, const Al
     } else {
       finding.details.push_back(sentence);
     }
-    if (results.fingerprint.empty()) {
-      results.fingerprint = fingerprint_of_report(report);
-    } else if (!has_failed || (!report.ended_node && alarms.find(report.lines.front(), false) == std::string::npos)) {
-      results.other_fingerprints[fingerprint_of_report(report)] = sentence;
-    }
+    const std::string anomaly = anomaly_of_report(report);
+    violations.push_back({{finding.check, finding.verdict, sentence},
+                          anomaly,
+                          anomaly,
+                          {},
+                          report.ended_node ? report.node : "",
+                          report.lines});
   }
-  results.verdict = finding.verdict;
-  results.findings.push_back(std::move(finding));
+  if (!reports.empty()) results.findings.push_back(std::move(finding));
+  return violations;
 }
 
 }  // namespace ordeal::harness

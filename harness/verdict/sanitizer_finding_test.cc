@@ -3,19 +3,25 @@
 #include <gmock/gmock.h>
 
 #include "harness/record/directory/run_directory.h"
+#include "harness/verdict/diagnosis/failures.h"
 #include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::harness {
 namespace {
 
-Results with_reports_in(const std::string& log, const std::string& fingerprint = "",
-                        const std::vector<std::string>& alarms = {}) {
+// `crash` and `alarm` are what the other checks have found; empty: nothing.
+Results with_reports_in(const std::string& log, const std::string& crash = "", const std::string& alarm = "") {
   const nemesis::TemporaryDirectory run;
   create_directories(run.path() / "nodes/n1");
   write_file(run.path() / "nodes/n1/stderr.log", log);
   Results results;
-  results.fingerprint = fingerprint;
-  add_sanitizer_finding(read_sanitizer_reports(run.path()), {alarms, {}}, results);
+  const std::vector<NodeExit> exits{{"n1", {}, crash.empty(), "exit status 1", {crash}}};
+  results.findings = {check_exits(exits)};
+  if (!alarm.empty()) results.findings.push_back({"log-alarms", checker::Verdict::invalid, "", {"log:1: " + alarm}});
+  Violations violations{{"exits", crashes_among(exits, exits)}};
+  if (!alarm.empty()) violations["log-alarms"] = alarms_in(results.findings.back());
+  violations["sanitizers"] = add_sanitizer_finding(read_sanitizer_reports(run.path()), results);
+  add_failures(results, violations, {}, {});
   return results;
 }
 
@@ -59,12 +65,17 @@ Goroutine 6 (running) created at:
   }
 }
 
-TEST(SanitizerReports, GetNoSecondFingerprintIfACrashOrAnAlarmAlreadyStandsForThem) {
-  const std::string log = use_after_free_report, end = "--- ordeal: n1 ended at 1.000 s: exit status 1, unexpectedly\n";
-  EXPECT_EQ(with_reports_in(log + end, "exits/a/nodes").fingerprint, "exits/a/nodes");
-  EXPECT_EQ(with_reports_in(log + end, "exits/a/nodes").other_fingerprints.size(), 0U);
-  EXPECT_EQ(with_reports_in(log, "log-alarms/a/nodes", {"AddressSanitizer"}).other_fingerprints.size(), 0U);
-  EXPECT_EQ(with_reports_in(log, "linearizable/stale/links").other_fingerprints.size(), 1U);
+TEST(SanitizerReports, ExplainTheCrashAndTheAlarmThatTheyCause) {
+  const std::string log = use_after_free_report, header = log.substr(0, log.find('\n')),
+                    end = "--- ordeal: n1 ended at 1.000 s: exit status 1, unexpectedly\n";
+  const Results crashed = with_reports_in(log + end, "ABORTING"), alarmed = with_reports_in(log, "", header);
+  for (const Results& results : {crashed, alarmed}) {
+    EXPECT_EQ(results.fingerprint, "sanitizers/heap-use-after-free-in-append/any-fault");
+    EXPECT_EQ(results.failures.size(), 1U);
+  }
+  EXPECT_TRUE(is_listed_as("exits/aborting/no-fault", crashed.failures.front()));
+  EXPECT_TRUE(is_listed_as("log-alarms/log-error-addresssanitizer-*", alarmed.failures.front()));
+  EXPECT_EQ(with_reports_in(log, "ABORTING", "slow disk").failures.size(), 3U) << "the node outlived the report";
 }
 
 }  // namespace

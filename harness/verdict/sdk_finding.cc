@@ -10,6 +10,27 @@
 
 namespace ordeal::harness {
 
+namespace {
+
+std::string sentence_of(const FailedSdkAssertion& failure) {
+  return fmt::format("{} {} \"{}\"{}", failure.node == commands_directory ? "a test command" : failure.node,
+                     failure.is_unreachable ? "reached the unreachable code" : "failed the assertion", failure.message,
+                     failure.source.empty() ? "" : " at " + failure.source);
+}
+
+}  // namespace
+
+std::vector<Violation> failed_sdk_assertions(const SdkAssertions& assertions, const nemesis::Nodes& damaged) {
+  std::vector<Violation> violations;
+  for (const FailedSdkAssertion& failure : assertions.failures) {
+    if (damaged.contains(failure.node)) continue;
+    violations.push_back(
+        violation_in({check_name(checker::CheckKind::assertions), checker::Verdict::invalid, sentence_of(failure)},
+                     failure.message));
+  }
+  return violations;
+}
+
 std::optional<checker::CheckResult> check_sdk_assertions(const SdkAssertions& assertions,
                                                          const nemesis::Nodes& damaged) {
   if (!assertions.is_used && assertions.unread.empty()) return std::nullopt;
@@ -31,10 +52,7 @@ std::optional<checker::CheckResult> check_sdk_assertions(const SdkAssertions& as
                       "`assert_type`, `hit` and `condition`";
   }
   for (const FailedSdkAssertion& failure : assertions.failures) {
-    const std::string sentence =
-        fmt::format("{} {} \"{}\"{}", failure.node == commands_directory ? "a test command" : failure.node,
-                    failure.is_unreachable ? "reached the unreachable code" : "failed the assertion", failure.message,
-                    failure.source.empty() ? "" : " at " + failure.source);
+    const std::string sentence = sentence_of(failure);
     const bool is_excused = damaged.contains(failure.node);
     finding.details.push_back(fmt::format("{}: {}{}{}", failure.place,
                                           is_excused ? "ignored because a file was corrupted: " : "", sentence,

@@ -8,6 +8,7 @@
 #include "checker/pipeline/check.h"
 #include "harness/record/logs/sdk_assertions.h"
 #include "harness/record/results/results.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
@@ -20,5 +21,7 @@ std::optional<checker::CheckResult> check_sdk_assertions(const SdkAssertions& as
                                                          const nemesis::Nodes& damaged);
 
 void add_sdk_coverage(const SdkAssertions& assertions, RunCoverage& coverage);
+
+std::vector<Violation> failed_sdk_assertions(const SdkAssertions& assertions, const nemesis::Nodes& damaged);
 
 }  // namespace ordeal::harness

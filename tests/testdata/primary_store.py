@@ -61,11 +61,16 @@ def after(seconds, action, *arguments):
     _thread.start_new_thread(lambda: time.sleep(seconds) or action(*arguments), ())
 
 
+def panic(message):
+    os.write(2, f"panic: {message}\n\ngoroutine 7 [running]:\nmain.run()\n\t/src/node.go:88 +0x1d\n".encode())
+    os._exit(2)
+
+
 class Node:
     def __init__(self, name, primary):
         self.name, self.primary = name, primary
         self.lock = _thread.allocate_lock()
-        self.first_write, self.cache = None, {}
+        self.first_write, self.cache, self.reads = None, {}, 0
         self.failpoints = {}  # the hits of those that are enabled
         self.is_dying = False
         self.started = self.leads_from = time.monotonic()
@@ -85,8 +90,24 @@ class Node:
                 self.mapping = __import__("mmap").mmap(file.fileno(), 0)
         if "elects-slowly" in TRAITS and self.has_restarted:
             self.leads_from = time.monotonic() + 4
+        if "elects-in-12s" in TRAITS and self.has_restarted:
+            self.leads_from = time.monotonic() + 12
         if "aborts" in TRAITS and self.has_restarted:
             os.abort()
+        if "panics-at-restart" in TRAITS and self.has_restarted:
+            panic("assignment to entry in nil map")
+        if "leaderless" in TRAITS and self.has_restarted:
+            self.leads_from = float("inf")
+        if "warns" in TRAITS:
+            for number in range(50):
+                print(f"WARN slow apply loop {number}", file=sys.stderr)
+        if "n3-panics-once" in TRAITS and not self.has_restarted and self.name == "n3":
+            after(3.2, panic, "send on closed channel")
+        if TRAITS & {"panics-at-stop", "fails-at-stop"}:
+            __import__("signal").signal(15, lambda *_: panic("closed") if "panics-at-stop" in TRAITS else os._exit(1))
+        if "uses-udp" in TRAITS:
+            self.beacon = socket.socket(type=socket.SOCK_DGRAM)
+            self.beacon.bind((sys.argv[2], PORT))
         if "crashes-once" in TRAITS and not self.has_restarted and self.name == "n1":
             after(2, os.abort)
         if "n2-panics-later" in TRAITS and not self.has_restarted and self.name == "n2":
@@ -124,6 +145,7 @@ class Node:
             stream = 1 if "uses-stdout" in TRAITS else 2
             os.write(stream, f"panic: failpoint {point} [recovered]\n\tpanic: job failed\n".encode())
             os.write(3 - stream, b"FATAL: checksum mismatch\n" * ("fails-elsewhere" in TRAITS))
+            os.write(2, b"\ngoroutine 9 [select]:\nmain.run()\n\t/src/peer.go:120 +0x1d\n" * 5000 * ("dumps" in TRAITS))
             os.write(2, b"fatal error: bug\n" * ("fails-twice" in TRAITS))
             os.write(2, b"ERROR hash mismatch\n" * ("fails-later" in TRAITS))
             os._exit(2)
@@ -147,6 +169,8 @@ class Node:
         rejects = "read-only" in TRAITS or "read-only-group" in TRAITS and zlib.crc32(key.encode()) % 2
         if rejects and self.has_restarted or "pauses-writes" in TRAITS and 1 < age < 15:
             return 503, "-"
+        if "drops-writes" in TRAITS and self.has_restarted:
+            return 200, "-"
         with self.lock:
             try:
                 with open("next", "w") as file:
@@ -163,8 +187,11 @@ class Node:
         return 200, "-"
 
     def read(self, key):
+        if time.monotonic() < self.leads_from:
+            return 503, "electing"
         with self.lock:
-            if "stale" in TRAITS and key in self.cache:
+            self.reads += 1
+            if ("stale" in TRAITS or "sometimes-stale" in TRAITS and self.reads % 3 == 1) and key in self.cache:
                 return 200, self.cache[key]
             return (200, open("key-" + key).read()) if os.path.exists("key-" + key) else (404, "-")
 
@@ -185,6 +212,8 @@ class Node:
         if self.is_dying:
             time.sleep(60)
         _, verb, *arguments = path.split("/")
+        if verb == "sleep":
+            time.sleep(60)
         if verb in ("enable", "disable", "hits"):
             return self.control(verb, *arguments)
         if verb in ("read", "write"):

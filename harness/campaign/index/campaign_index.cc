@@ -6,9 +6,11 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <map>
 #include <sstream>
 #include <string_view>
 
+#include "harness/record/results/results_fields.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/verdict/diagnosis/symptom.h"
 
@@ -67,6 +69,9 @@ constexpr const char* migrations[] = {
        ALTER TABLE run ADD COLUMN needed_faults TEXT NOT NULL DEFAULT '';
        ALTER TABLE run ADD COLUMN guess TEXT NOT NULL DEFAULT '';)",
     "ALTER TABLE run ADD COLUMN repeatability TEXT NOT NULL DEFAULT '';",
+    R"(ALTER TABLE run ADD COLUMN failures TEXT NOT NULL DEFAULT '';
+       ALTER TABLE run ADD COLUMN fingerprints TEXT NOT NULL DEFAULT '';
+       ALTER TABLE run ADD COLUMN former_fingerprints TEXT NOT NULL DEFAULT '';)",
 };
 constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
 
@@ -77,7 +82,7 @@ constexpr const char* run_columns =
     "run.id, number, plan, workload, build, build_text, target, run.seed, run.started, outcome, verdict, fingerprint, "
     "why, run.folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, "
     "replays, replays_failed, shrunk, shrunk_to, symptom, faults, was_tested, needs, needed_faults, guess, "
-    "repeatability";
+    "repeatability, failures";
 
 std::string kinds_column(const std::set<std::string>& kinds) {
   return fmt::to_string(fmt::join(kinds, " "));
@@ -91,12 +96,19 @@ std::set<std::string> kinds_in_column(const std::string& column) {
 std::vector<RunRow> runs_of(Statement rows) {
   std::vector<RunRow> runs;
   RunRow run;
-  std::string faults, needed;
+  std::string faults, needed, failures;
   while (rows.next(run.id, run.number, run.plan, run.workload, run.build, run.build_text, run.target, run.seed,
                    run.started, run.outcome, run.verdict, run.fingerprint, run.why, run.folder, run.kept, run.bytes,
                    run.load_s, run.longest_stall_s, run.first_verdict_s, run.ok_operations, run.replays.runs,
                    run.replays.failed, run.shrunk, run.shrunk_to, run.symptom, faults, run.cause.was_tested,
-                   run.cause.needs, needed, run.cause.guess, run.cause.repeatability)) {
+                   run.cause.needs, needed, run.cause.guess, run.cause.repeatability, failures)) {
+    run.failures = failures.empty()
+                       ? std::vector<RunFailure>()
+                       : try_from_json<std::vector<RunFailure>>(failures).value_or(std::vector<RunFailure>());
+    if (run.failures.empty() && run.outcome == RunStatus::failed) {  // an earlier version has recorded it
+      const auto verdict = run.verdict == "invalid" ? checker::Verdict::invalid : checker::Verdict::unavailable;
+      run.failures = {{run.fingerprint, run.symptom, verdict, run.why}};
+    }
     run.faults = kinds_in_column(faults);
     run.cause.needed_faults = kinds_in_column(needed);
     runs.push_back(run);
@@ -153,6 +165,7 @@ void record_results(const Results& results, RunRow& run) {
   run.longest_stall_s = seconds(results.longest_stall);
   run.ok_operations = all_operations(results).ok;
   if (results.seen_online) run.first_verdict_s = seconds(results.seen_online->time - results.load_began);
+  run.failures = failures_in(results);
   run.symptom = symptom_of(results);
   if (run.symptom.empty()) return;
   for (const auto& [fault, counts] : results.faults) run.faults.insert(fault.substr(0, fault.find(' ')));
@@ -268,16 +281,22 @@ std::vector<AvoidedFeature> CampaignIndex::avoided(std::int64_t campaign) {
 
 void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std::optional<Results>& results,
                             const Behaviors& behaviors) {
+  std::set<std::string> fingerprints, former;
+  for (const RunFailure& failure : run.failures) {
+    fingerprints.insert(failure.fingerprint);
+    former.insert(failure.former_fingerprints.begin(), failure.former_fingerprints.end());
+  }
   Transaction transaction(database_);
   database_.run(
       "INSERT INTO run (campaign, number, plan, workload, build, build_text, target, seed, started, outcome, verdict, "
       "fingerprint, why, folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, "
-      "symptom, faults, guess) "
-      "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+      "symptom, faults, guess, failures, fingerprints, former_fingerprints) "
+      "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
       campaign, run.number, run.plan, run.workload, run.build, run.build_text, run.target, run.seed, run.started,
       run.outcome, run.verdict, run.fingerprint, run.why, run.folder, run.kept, run.bytes, run.load_s,
       run.longest_stall_s, run.first_verdict_s, run.ok_operations, run.symptom, kinds_column(run.faults),
-      run.cause.guess);
+      run.cause.guess, run.failures.empty() ? "" : to_json_line(run.failures), kinds_column(fingerprints),
+      kinds_column(former));
   const std::int64_t id = database_.last_id();
   add_behaviors(database_, campaign, run.number, behaviors);
   const auto cover = [&](Covered kind, const std::string& what, std::uint64_t times, std::uint64_t with_effect) {
@@ -316,7 +335,8 @@ void CampaignIndex::add_runs_of(const std::filesystem::path& store, const Campai
   constexpr const char* same =
       "number, plan, workload, build, build_text, target, seed, started, outcome, verdict, fingerprint, why, kept, "
       "bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, replays, replays_failed, shrunk, shrunk_to, "
-      "symptom, faults, was_tested, needs, needed_faults, guess, repeatability";
+      "symptom, faults, was_tested, needs, needed_faults, guess, repeatability, failures, fingerprints, "
+      "former_fingerprints";
   database_.run(fmt::format("INSERT INTO main.run (campaign, folder, {0}) "
                             "SELECT ?, ? || substr(folder, length(?) + 1), {0} FROM other.run WHERE campaign = ? "
                             "AND number NOT IN (SELECT number FROM main.run WHERE campaign = ?) ORDER BY number",
@@ -393,7 +413,8 @@ std::vector<RunRow> CampaignIndex::find_runs(const RunFilter& filter, int most) 
 std::vector<CampaignTally> CampaignIndex::tallies(int most) {
   std::vector<CampaignTally> tallies;
   for (const CampaignRow& campaign : nights("", most)) {
-    CampaignTally tally{.campaign = campaign, .has_problems = !problems(campaign.id).empty()};
+    CampaignTally tally{.campaign = campaign,
+                        .has_problems = !problems(campaign.id).empty() || !untested(campaign.id).empty()};
     Statement sums = database_.prepare(
         "SELECT sum(outcome = 0), sum(outcome = 1), sum(outcome = 2), sum(outcome = 3) FROM run WHERE campaign = ?",
         campaign.id);
@@ -440,12 +461,39 @@ std::vector<BuildCoverage> CampaignIndex::code_coverage(std::int64_t campaign) {
 }
 
 std::vector<SeenFailure> CampaignIndex::failures_seen(const std::string& campaign_name) {
+  Statement rows = database_.prepare(
+      "SELECT fingerprint || ' ' || fingerprints, former_fingerprints, min(CASE WHEN name = ? THEN campaign END), "
+      "max(run.started) FROM run JOIN campaign ON campaign.id = run.campaign WHERE fingerprint != '' GROUP BY 1, 2 "
+      "ORDER BY 3 NULLS LAST",
+      campaign_name);
+  std::map<std::pair<std::string, bool>, SeenFailure> seen;
+  std::string own, former;
+  for (SeenFailure row; rows.next(own, former, row.first_campaign, row.last_seen);) {
+    for (const bool is_former : {false, true}) {
+      for (const std::string& name : kinds_in_column(is_former ? former : own)) {
+        SeenFailure& one =
+            seen.try_emplace({name, is_former}, SeenFailure{name, row.first_campaign, "", is_former}).first->second;
+        one.last_seen = std::max(one.last_seen, row.last_seen);
+      }
+    }
+  }
+  std::vector<SeenFailure> all;
+  for (auto& [key, one] : seen) all.push_back(std::move(one));
+  return all;
+}
+
+std::vector<UntestedPart> CampaignIndex::untested(std::int64_t campaign) {
+  constexpr int fair_number = 3;
+  // The row of a fault begins with its kind. SQLite takes `why` from the row that has the maximum.
   return database_
       .prepare(
-          "SELECT fingerprint, min(CASE WHEN name = ? THEN campaign END), max(run.started) "
-          "FROM run JOIN campaign ON campaign.id = run.campaign WHERE fingerprint != '' GROUP BY fingerprint",
-          campaign_name)
-      .rows(&SeenFailure::fingerprint, &SeenFailure::first_campaign, &SeenFailure::last_seen);
+          "SELECT part, build, sum(outcome = ?3), why, max(number) FROM ("
+          "SELECT 'of ' || plan AS part, build, number, outcome, why FROM run WHERE campaign = ?1 UNION "
+          "SELECT 'with ' || substr(what, 1, instr(what || ' ', ' ')) || 'faults', build, number, outcome, why "
+          "FROM run JOIN coverage ON coverage.run = run.id WHERE campaign = ?1 AND kind = ?2) "
+          "GROUP BY part, build HAVING sum(outcome < ?3) = 0 AND sum(outcome = ?3) >= ?4",
+          campaign, Covered::faults, RunStatus::inconclusive, fair_number)
+      .rows(&UntestedPart::name, &UntestedPart::build, &UntestedPart::runs, &UntestedPart::why);
 }
 
 std::string CampaignIndex::first_started() {

@@ -76,6 +76,8 @@ struct RunRow {
   std::string symptom{};           // of a failure; empty if an older version recorded it
   std::set<std::string> faults{};  // the kinds that a failed run injected
   RunCause cause{};
+  std::vector<RunFailure> failures{};  // `fingerprint`, `why`, `symptom` and the results of studies belong to the first
+  bool is_further_failure = false;     // only in a FailureGroup: the row stands for another failure than the first
 };
 
 // Copies the figures of a run into its row of the index.
@@ -97,7 +99,7 @@ struct CampaignTally {
   CampaignRow campaign{};
   std::uint64_t passed = 0, failed = 0, silent = 0;
   std::uint64_t harness_failures = 0;
-  bool has_problems = false;  // the index has recorded a problem
+  bool has_problems = false;  // the index has recorded a problem, or a part is untested
 };
 
 // These numbers are stored in the index, and must not change.
@@ -153,6 +155,15 @@ struct SeenFailure {
   std::string fingerprint;
   std::int64_t first_campaign = 0;  // among those of the given name; 0: none of them saw it
   std::string last_seen;            // by any campaign; UTC, ISO 8601
+  bool is_former = false;           // see RunFailure
+};
+
+// An entry of a campaign, or a kind of fault, that had a fair number of runs on a build, and none with a verdict.
+struct UntestedPart {
+  std::string name{};  // "of storm", "with power-failure faults"
+  std::string build{};
+  std::uint64_t runs = 0;
+  std::string why{};  // of the last run
 };
 
 class CampaignIndex {
@@ -202,6 +213,7 @@ class CampaignIndex {
   std::vector<RunRow> find_runs(const RunFilter& filter, int most);  // the run that ended last comes first
   std::vector<CampaignTally> tallies(int most);                      // of the newest campaigns, the newest first
 
+  std::vector<UntestedPart> untested(std::int64_t campaign);
   std::vector<CoverageRow> coverage(std::int64_t campaign, Covered what);
   std::vector<FirstSeen> behaviors(std::int64_t campaign, BehaviorKind kind);  // ordered by run
   void set_code_coverage(std::int64_t campaign, const BuildCoverage& build);

@@ -8,11 +8,13 @@
 namespace ordeal::harness {
 namespace {
 
-// Failures whose folders are complete, by fingerprint and symptom, the newest first.
+// Failures whose folders are complete, by their fingerprints and symptom, the newest first.
 std::map<std::string, std::vector<const RunRow*>> whole_failures(const std::vector<RunRow>& runs) {
   std::map<std::string, std::vector<const RunRow*>> groups;
   for (const RunRow& run : runs) {
-    if (run.kept == Kept::all) groups[run.fingerprint + run.symptom].push_back(&run);
+    std::string key = run.fingerprint + run.symptom;
+    for (const RunFailure& failure : run.failures) key += failure.fingerprint;
+    if (run.kept == Kept::all) groups[key].push_back(&run);
   }
   return groups;
 }

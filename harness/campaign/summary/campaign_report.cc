@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <cmath>
 #include <cstdio>
 #include <optional>
 #include <sstream>
@@ -10,6 +11,7 @@
 #include "harness/campaign/shards/death_watch.h"
 #include "harness/campaign/summary/dead_links.h"
 #include "harness/campaign/summary/outcome.h"
+#include "harness/campaign/summary/search_depth.h"
 #include "harness/campaign/summary/summary_reports.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/run/process/outlive_readers.h"
@@ -91,12 +93,20 @@ void print_progress(const std::string& line) {
   std::fputs((for_terminal(line) + "\n").c_str(), stderr);
 }
 
-std::string command_after(const CampaignSummary& night, const fs::path& store) {
+std::string command_after(const CampaignSummary& night, const fs::path& store, std::vector<std::string> arguments) {
   for (const FailureGroup& group : night.failures) {
-    if (!group.is_known && group.runs.front().kept == Kept::all)
-      return ordeal_command(step_after(RunDirectory(store / group.runs.front().folder)));
+    const RunRow& run = group.runs.front();
+    if (group.is_known || run.kept != Kept::all) continue;
+    const RunDirectory directory(store / run.folder);
+    return ordeal_command(run.is_further_failure ? CommandArguments{"report", as_typed(directory.path())}
+                                                 : step_after(directory));
   }
   if (!night.harness_failures.empty()) return ordeal_command({"doctor"});
+  if (outcome_of(night).code == ExitCode::valid && needs_more_time(night) && !arguments.empty()) {
+    const double minutes = std::max(10.0, std::ceil(4 * night.campaign.spent_s / 60));
+    arguments.insert(arguments.end(), {"--budget", fmt::format("{}m", minutes)});
+    return ordeal_command(arguments);
+  }
   constexpr double longest_manual_s = 3600;
   std::error_code ignored;
   if (outcome_of(night).code == ExitCode::valid && night.campaign.spent_s < longest_manual_s && !has_ci_files("."))
@@ -120,7 +130,7 @@ int run_and_report(const Publication& to, const std::function<CampaignSummary()>
   if (!night.campaign.folder.empty()) {
     const fs::path folder = fs::absolute(to.store) / night.campaign.folder;
     shown_folder = as_typed(folder);
-    night.next_command = command_after(night, to.store);
+    night.next_command = command_after(night, to.store, to.arguments);
     if (const std::string error = write_campaign_files(night, folder); !error.empty()) {
       night.recorded_problems.push_back({.kind = ProblemKind::aborted, .subject = "reports", .text = error});
       write_campaign_files(night, folder);

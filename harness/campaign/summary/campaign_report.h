@@ -19,6 +19,7 @@ struct Publication {
   std::string store;
   std::string notify;  // a shell command; empty: none
   bool json = false;
+  std::vector<std::string> arguments{};  // that start the same campaign, without a budget; empty: unknown
 };
 
 // Calls `work`, publishes what it returns, and returns the exit code. The command of --notify is called exactly once,
@@ -26,6 +27,7 @@ struct Publication {
 int run_and_report(const Publication& to, const std::function<CampaignSummary()>& work);
 
 // The command that usually follows this campaign, for a shell in the working directory.
-std::string command_after(const CampaignSummary& night, const std::filesystem::path& store);
+std::string command_after(const CampaignSummary& night, const std::filesystem::path& store,
+                          std::vector<std::string> arguments = {});
 
 }  // namespace ordeal::harness

@@ -12,9 +12,11 @@
 
 #include "checker/coverage/situations.h"
 #include "harness/campaign/build_identity.h"
+#include "harness/campaign/numbered_run.h"
 #include "harness/campaign/summary/regressions.h"
 #include "harness/campaign/sweep/campaign_sweeps.h"
 #include "harness/text/escape.h"
+#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -30,7 +32,7 @@ std::string month_before(const std::string& today) {
 
 std::vector<FailureGroup> groups_of(const std::vector<RunRow>& runs, const std::vector<KnownFailure>& known,
                                     const std::string& today) {
-  return group_failures(runs, [&](const RunRow& run) { return find_known(known, run.fingerprint, today) != nullptr; });
+  return group_failures(runs, [&](const RunFailure& failure) { return find_known(known, failure, today) != nullptr; });
 }
 
 std::vector<TrendRow> trend_of(const CampaignRow& night, const std::vector<RunRow>& runs) {
@@ -119,23 +121,26 @@ void sort_out_known(const std::vector<KnownFailure>& known, const std::string& t
                     CampaignSummary& night) {
   const std::vector<SeenFailure> seen = index.failures_seen(night.campaign.name);
   for (FailureGroup& group : night.failures) {
-    const KnownFailure* found = find_known(known, group.fingerprint, today);
-    if (found != nullptr) group.link = found->link;
+    if (const KnownFailure* found = find_known(known, group.runs.front().failures.front(), today)) {
+      group.link = found->link;
+      if (!fingerprint_matches(found->failure, group.fingerprint)) group.outdated_entry = found->failure;
+    }
     group.seen_before = std::ranges::all_of(group.runs, [&](const RunRow& run) {
-      const auto first = std::ranges::find(seen, run.fingerprint, &SeenFailure::fingerprint);
-      return first != seen.end() && first->first_campaign != night.campaign.id;
+      return std::ranges::any_of(seen, [&](const SeenFailure& one) {
+        return !one.is_former && one.first_campaign != night.campaign.id &&
+               is_listed_as(one.fingerprint, run.failures.front());
+      });
     });
   }
-  std::ranges::stable_sort(night.failures, [](const FailureGroup& a, const FailureGroup& b) {
-    if (a.is_known != b.is_known) return !a.is_known;
-    if (a.seen_before != b.seen_before) return !a.seen_before;
-    return a.runs.size() > b.runs.size();
+  std::ranges::stable_sort(night.failures, {}, [](const FailureGroup& group) {
+    return std::tuple(group.is_known, urgency_of(group.runs.front().failures.front()), group.seen_before,
+                      -std::ssize(group.runs));
   });
   const std::string long_ago = month_before(today);
   const bool looked_for_long = index.first_started() < long_ago;
   for (const KnownFailure& one : known) {
     const bool lately = std::ranges::any_of(seen, [&](const SeenFailure& failure) {
-      return matches(one, failure.fingerprint) && failure.last_seen >= long_ago;
+      return fingerprint_matches(one.failure, failure.fingerprint) && failure.last_seen >= long_ago;
     });
     if (!one.until.empty() && today > one.until) {
       night.expired.push_back(one);
@@ -204,6 +209,11 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
              "the runs tested different builds: {} differs between the shards, or changed during the campaign", name)});
   }
   night.plans = tally_plans(runs);
+  night.untested = index.untested(campaign.id);
+  for (const std::string& entry : entries_in(night.campaign.definition)) {
+    const bool has_run = entry == sweep_scenario || std::ranges::count(night.plans, entry, &PlanTally::plan) > 0;
+    if (!has_run && night.campaign.shards.size() == night.campaign.shard_count) night.never_run.push_back(entry);
+  }
   std::vector<TestedCommit> commits;
   for (const CampaignRow& other : index.nights(campaign.name, most_nights)) {
     if (other.started > campaign.started) continue;

@@ -56,7 +56,7 @@ struct CampaignSummary {
   CampaignRow campaign{};
   int passed = 0, failed = 0, silent = 0;
   double load_s = 0;
-  std::vector<FailureGroup> failures{};  // new ones first, then by frequency
+  std::vector<FailureGroup> failures{};  // new ones first, then by urgency and frequency
   std::vector<RunRow> silent_runs{};     // runs that prove nothing, with the reason
   std::vector<std::string> workloads{};
   std::vector<CoverageRow> faults{}, operations{};
@@ -73,6 +73,8 @@ struct CampaignSummary {
   std::vector<AvoidedFeature> avoided{};
   std::vector<std::string> missing{};  // as in Results, of any run
   std::vector<PlanTally> plans{};      // those with the most failed runs first
+  std::vector<UntestedPart> untested{};
+  std::vector<std::string> never_run{};  // entries of the campaign; a single shard has none
   std::vector<SweepPage> sweeps{};
   std::vector<TestedBuild> builds{};  // those that have results
   std::string next_command{};         // set by the caller that knows the store (campaign_report.h)

@@ -40,29 +40,58 @@ std::string group_name(const RunRow& run, const std::vector<RunRow>& explained) 
   return run.symptom;
 }
 
+std::vector<RunRow> rows_by_failure(const RunRow& run) {
+  std::vector<RunRow> rows(run.failures.size(), run);
+  for (std::size_t at = 0; at < rows.size(); ++at) {
+    RunRow& row = rows[at];
+    const RunFailure& failure = run.failures[at];
+    row.failures = {failure};
+    if (at == 0) continue;
+    row.is_further_failure = true;
+    std::tie(row.fingerprint, row.symptom, row.why) = std::tie(failure.fingerprint, failure.symptom, failure.summary);
+    row.cause = {};
+    row.replays = {};
+    row.shrunk = row.shrunk_to = "";
+  }
+  return rows;
+}
+
 }  // namespace
+
+std::uint64_t FailureGroup::run_count() const {
+  std::set<std::uint64_t> numbers;
+  for (const RunRow& run : runs) numbers.insert(run.number);
+  return numbers.size();
+}
 
 bool is_shrunk(const RunRow& run) {
   return !run.shrunk.empty() && run.kept != Kept::nothing;
 }
 
 std::vector<FailureGroup> group_failures(const std::vector<RunRow>& runs,
-                                         const std::function<bool(const RunRow&)>& is_known) {
+                                         const std::function<bool(const RunFailure&)>& is_known) {
   std::vector<RunRow> explained;
-  std::ranges::copy_if(runs, std::back_inserter(explained),
-                       [&](const RunRow& run) { return !run.cause.needed_faults.empty() && !is_known(run); });
+  std::ranges::copy_if(runs, std::back_inserter(explained), [&](const RunRow& run) {
+    return !run.cause.needed_faults.empty() && !is_known(run.failures.at(0));
+  });
   // What needs fewer faults explains more runs.
   std::ranges::stable_sort(explained, {}, faults_needed_by);
   std::map<std::pair<bool, std::string>, std::vector<RunRow>> members;
   for (const RunRow& run : runs) {
-    if (run.outcome == RunStatus::failed)
-      members[{is_known(run), is_known(run) ? run.fingerprint : group_name(run, explained)}].push_back(run);
+    std::string of_inconsistencies;
+    for (const RunRow& row : rows_by_failure(run)) {
+      const bool known = is_known(row.failures.front());
+      std::string name = known ? row.fingerprint : group_name(row, explained);
+      if (!known && anomaly_of_symptom(row.symptom) == inconsistency_anomaly)
+        name = of_inconsistencies = of_inconsistencies.empty() ? name : of_inconsistencies;
+      members[{known, name}].push_back(row);
+    }
   }
   std::vector<FailureGroup> groups;
   for (auto& [key, group] : members) {
     std::ranges::stable_sort(group, {}, [](const RunRow& run) {
-      return std::tuple(run.cause.needs.empty(), run.cause.needed_faults.empty(), faults_needed_by(run),
-                        !is_shrunk(run), -static_cast<int>(run.kept), run.bytes);
+      return std::tuple(run.is_further_failure, run.cause.needs.empty(), run.cause.needed_faults.empty(),
+                        faults_needed_by(run), !is_shrunk(run), -static_cast<int>(run.kept), run.bytes);
     });
     const std::string fingerprint = group.front().fingerprint;
     groups.push_back({.fingerprint = fingerprint, .runs = std::move(group), .is_known = key.first, .name = key.second});

@@ -6,7 +6,8 @@
 //   3    linearizable/stale    kill                                 linearizable/stale
 //   4    crash/index-failed    partition                            crash/index-failed
 //
-// Known failures are grouped by fingerprint alone, so that a known failure never absorbs a new one.
+// A run with several failures is in several groups, but its new inconsistencies share one, since they usually have one
+// cause. Known failures are grouped by fingerprint alone, so that a known failure never absorbs a new one.
 
 #pragma once
 
@@ -19,20 +20,24 @@
 namespace ordeal::harness {
 
 struct FailureGroup {
-  std::string fingerprint{};   // of the first run
+  std::string fingerprint{};  // of the first run
+  // A row for each failure, which is the only one in its `failures`.
   std::vector<RunRow> runs{};  // the most useful first: explained ones, shrunk ones, complete directories, small ones
   bool is_known = false;
   std::string link{};        // only for a known failure
   bool seen_before = false;  // an earlier campaign had all of its fingerprints
   std::string name{};
-  std::string bisect{};  // the command that finds the commit (regressions.h); empty: there is none
+  std::string bisect{};          // the command that finds the commit (regressions.h); empty: there is none
+  std::string outdated_entry{};  // of the `known` file, if it matches only a former fingerprint
+
+  std::uint64_t run_count() const;
 };
 
 bool is_shrunk(const RunRow& run);  // and the file is still there
 
-// Leaves `link`, `seen_before` and `bisect` to the caller.
+// Leaves `link`, `seen_before`, `bisect` and `outdated_entry` to the caller.
 std::vector<FailureGroup> group_failures(const std::vector<RunRow>& runs,
-                                         const std::function<bool(const RunRow&)>& is_known);
+                                         const std::function<bool(const RunFailure&)>& is_known);
 
 std::vector<FailureGroup> split_by_fingerprint(const FailureGroup& group);  // the first part has its first run
 

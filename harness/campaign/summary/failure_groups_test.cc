@@ -14,14 +14,25 @@ RunRow failure_with(const std::string& symptom, const std::set<std::string>& fau
           .fingerprint = symptom + "/" + *faults.begin(),
           .symptom = symptom,
           .faults = faults,
-          .cause = {.needed_faults = needed}};
+          .cause = {.needed_faults = needed},
+          .failures = {{symptom + "/" + *faults.begin(), symptom}}};
 }
 
 Sizes group_sizes(const std::vector<RunRow>& runs, const std::string& known = "") {
   Sizes sizes;
-  for (const FailureGroup& group : group_failures(runs, [&](const RunRow& run) { return run.fingerprint == known; }))
+  for (const FailureGroup& group :
+       group_failures(runs, [&](const RunFailure& one) { return one.fingerprint == known; }))
     sizes[group.name] = group.runs.size();
   return sizes;
+}
+
+TEST(FailureGroups, HoldEachFailureOfARunButItsNewInconsistenciesTogether) {
+  RunRow run = failure_with("set/lost", {"kill"});
+  run.failures.insert(run.failures.end(),
+                      {{"status/states-differ/kill", "status/states-differ"}, {"exits/abort/kill", "crash/abort"}});
+  EXPECT_EQ(group_sizes({run}), (Sizes{{"set/lost", 2}, {"crash/abort", 1}}));
+  EXPECT_EQ(group_sizes({run}, "set/lost/kill"),
+            (Sizes{{"set/lost/kill", 1}, {"status/states-differ", 1}, {"crash/abort", 1}}));
 }
 
 TEST(FailureGroups, IgnoreTheLastFault) {

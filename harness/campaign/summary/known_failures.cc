@@ -17,6 +17,10 @@ std::string day_of(const Setting& setting) {
   return day;
 }
 
+bool is_in_force(const KnownFailure& known, std::string_view today) {
+  return known.until.empty() || today <= known.until;
+}
+
 ValueType<std::vector<KnownFailure>> a_known_failure_list() {
   const auto entry = a_section<KnownFailure>([](Keys& keys, KnownFailure& known) {
     keys.add("failure", known.failure, a_string(), "A fingerprint, or a prefix followed by `*`",
@@ -24,7 +28,7 @@ ValueType<std::vector<KnownFailure>> a_known_failure_list() {
     keys.add("link", known.link, a_string(), "A URL or note that reports show with the failure");
     keys.add("until", known.until, a_string(day_of), "Last day (UTC) on which the entry applies");
   });
-  return a_list(entry, "[{failure: linearizable/stale/links, link: ...}]");
+  return a_list(entry, "[{failure: linearizable/stale-read/links, link: ...}]");
 }
 
 }  // namespace
@@ -40,17 +44,24 @@ const Shape& known_failures_shape() {
   return shape;
 }
 
-bool matches(const KnownFailure& known, std::string_view fingerprint) {
-  const std::string_view text = known.failure;
-  return text.ends_with('*') ? fingerprint.starts_with(text.substr(0, text.size() - 1)) : fingerprint == text;
+const KnownFailure* find_known(const std::vector<KnownFailure>& known, const RunFailure& failure,
+                               std::string_view today) {
+  const auto found = std::ranges::find_if(
+      known, [&](const KnownFailure& one) { return is_in_force(one, today) && is_listed_as(one.failure, failure); });
+  return found == known.end() ? nullptr : &*found;
 }
 
-const KnownFailure* find_known(const std::vector<KnownFailure>& known, std::string_view fingerprint,
-                               std::string_view today) {
-  const auto found = std::ranges::find_if(known, [&](const KnownFailure& one) {
-    return matches(one, fingerprint) && (one.until.empty() || today <= one.until);
-  });
-  return found == known.end() ? nullptr : &*found;
+bool are_known(const std::vector<KnownFailure>& known, const std::vector<RunFailure>& failures,
+               std::string_view today) {
+  return std::ranges::all_of(failures, [&](const RunFailure& one) { return find_known(known, one, today) != nullptr; });
+}
+
+std::vector<std::string> patterns_in_force(const std::vector<KnownFailure>& known, std::string_view today) {
+  std::vector<std::string> patterns;
+  for (const KnownFailure& one : known) {
+    if (is_in_force(one, today)) patterns.push_back(one.failure);
+  }
+  return patterns;
 }
 
 }  // namespace ordeal::harness

@@ -1,6 +1,6 @@
 // Failures that people know about. They are counted, but do not make a campaign fail. Pure; any thread.
 //
-//   - failure: linearizable/stale/links
+//   - failure: linearizable/stale-read/links
 //     link: https://example.org/issues/12
 //     until: 2027-03-01
 //   - failure: exits/assertion-log-index/*     whatever follows
@@ -10,6 +10,8 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "harness/record/results/results.h"
 
 namespace ordeal::harness {
 
@@ -27,9 +29,10 @@ struct Shape;
 const Shape& known_failures_shape();  // see spec/schema/shape.h
 
 // The entry that covers this failure on that day; nullptr: it is new.
-const KnownFailure* find_known(const std::vector<KnownFailure>& known, std::string_view fingerprint,
+const KnownFailure* find_known(const std::vector<KnownFailure>& known, const RunFailure& failure,
                                std::string_view today);
-
-bool matches(const KnownFailure& known, std::string_view fingerprint);
+// A run is known only if each of its failures is.
+bool are_known(const std::vector<KnownFailure>& known, const std::vector<RunFailure>& failures, std::string_view today);
+std::vector<std::string> patterns_in_force(const std::vector<KnownFailure>& known, std::string_view today);
 
 }  // namespace ordeal::harness

@@ -13,7 +13,7 @@ TEST(KnownFailures, AreFoundByTheirFingerprintUntilTheirDay) {
 )",
                                           "known.yaml");
   const auto link = [&](const char* fingerprint, const char* today) {
-    const KnownFailure* found = find_known(known, fingerprint, today);
+    const KnownFailure* found = find_known(known, {fingerprint}, today);
     return found == nullptr ? "new" : found->failure;
   };
   EXPECT_EQ(link("linearizable/stale/links", "2030-01-01"), "linearizable/stale/links");

@@ -61,6 +61,13 @@ CampaignOutcome outcome_of(const CampaignSummary& night) {
                           .subject = build,
                           .text = fmt::format("no run of build {} was conclusive", build)});
     }
+    for (const UntestedPart& part : night.untested) {
+      if (std::ranges::count(night.inconclusive_builds, part.build) > 0) continue;
+      const std::string subject = "runs " + part.name + (night.builds.size() > 1 ? " on build " + part.build : "");
+      problems.push_back({.kind = ProblemKind::inconclusive,
+                          .subject = subject,
+                          .text = fmt::format("none of the {} {} was conclusive: {}", part.runs, subject, part.why)});
+    }
   } else if (problems.empty() || night.silent > 0) {
     problems.push_back({.kind = ProblemKind::inconclusive, .text = "no run was conclusive"});
     if (const auto causes = problems_by_cause(night.silent_runs, ProblemKind::inconclusive); !causes.empty())

@@ -14,7 +14,8 @@ const GitBuild* last_good_build(const RunRow& run, const GitBuild& bad, const st
   std::set<std::string> failing{bad.commit};
   for (const TestedCommit& one : tested) {
     const auto is_same = [&](const std::string& fingerprint) {
-      return equal_except_for_fault(fingerprint, run.fingerprint);
+      return equal_except_for_fault(fingerprint, run.fingerprint) ||
+             (!run.failures.empty() && is_listed_as(fingerprint, run.failures.front()));
     };
     if (std::ranges::any_of(one.fingerprints, is_same)) failing.insert(one.build.commit);
   }
@@ -36,6 +37,7 @@ TestedCommit tested_commit(const GitBuild& build, const std::vector<RunRow>& run
     if (run.build != build.name) continue;
     if (run.outcome == RunStatus::passed) tested.passed_plans.insert(run.plan);
     if (run.outcome == RunStatus::failed) tested.fingerprints.insert(run.fingerprint);
+    for (const RunFailure& failure : run.failures) tested.fingerprints.insert(failure.fingerprint);
   }
   return tested;
 }
@@ -44,7 +46,7 @@ std::string suggest_bisect(const std::vector<RunRow>& failed, const std::vector<
                            const std::vector<TestedCommit>& tested, const std::filesystem::path& store) {
   for (const RunRow& run : failed) {
     const auto bad = std::ranges::find(builds, run.build, &GitBuild::name);
-    if (bad == builds.end() || run.kept == Kept::nothing) continue;
+    if (bad == builds.end() || run.kept == Kept::nothing || run.is_further_failure) continue;
     if (const GitBuild* good = last_good_build(run, *bad, tested)) {
       return fmt::format("ordeal bisect {} --good {:.12} --bad {:.12}", shell_word((store / run.folder).string()),
                          good->commit, bad->commit);

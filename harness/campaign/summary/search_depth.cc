@@ -71,6 +71,10 @@ bool is_too_short(const CampaignSummary& night) {
   return defines_search(night.campaign.definition) && count_runs(night, conclusive) < min_runs;
 }
 
+bool needs_more_time(const CampaignSummary& night) {
+  return is_too_short(night) || (!night.never_run.empty() && !defines_search(night.campaign.definition));
+}
+
 // A failure that occurs in 1 of n runs stays hidden for 3n runs with a probability of 5%.
 std::string search_length_advice(const CampaignSummary& night) {
   constexpr std::uint64_t rare = 1000, needed = 3 * rare;  // see the rates in docs/results/bugs-found.md

@@ -26,6 +26,9 @@ std::vector<std::string> unreached_points(const CampaignSummary& night);
 // Whether it is a search with too few runs for the generators to try each of their activities once.
 bool is_too_short(const CampaignSummary& night);
 
+// Whether its passes mean little: it is too short, or is a list of tests of which some never ran.
+bool needs_more_time(const CampaignSummary& night);
+
 // Which failures the passes rule out, and the budget that a rare bug needs. Empty: it is no search, or has found a new
 // failure.
 std::string search_length_advice(const CampaignSummary& night);

@@ -51,9 +51,10 @@ Markup failure_part(const FailureGroup& group, const char* run_page) {
   return render("campaign.html#failure", {{"style", group.is_known ? "unknown" : "invalid"},
                                           {"status", status_of(group)},
                                           {"bisect", group.bisect},
+                                          {"outdated_entry", group.outdated_entry},
                                           {"name", group.name},
                                           {"why", elided(best.why, 2000)},
-                                          {"count", counted(group.runs.size(), "run")},
+                                          {"count", counted(group.run_count(), "run")},
                                           {"builds", fmt::to_string(fmt::join(builds, ", "))},
                                           {"plan", best.plan},
                                           {"fingerprints", fingerprint_items(group, run_page)},
@@ -146,7 +147,7 @@ TemplateList failure_sentences(const CampaignSummary& night, const char* run_pag
   for (const FailureGroup& group : night.failures) {
     items.push_back({{"status", status_of(group)},
                      {"why", elided(group.runs.front().why, 220)},
-                     {"count", counted(group.runs.size(), "run")},
+                     {"count", counted(group.run_count(), "run")},
                      {"run", run_link(group.runs.front(), run_page)}});
   }
   return items;
@@ -163,8 +164,8 @@ Markup search_depth(const CampaignSummary& night) {
                                         {"advice", search_length_advice(night)}});
 }
 
-const char* header_class(ExitCode code) {
-  if (code == ExitCode::valid) return "valid";
+const char* header_class(const CampaignSummary& night, ExitCode code) {
+  if (code == ExitCode::valid) return needs_more_time(night) ? "not-exercised" : "valid";
   if (code == ExitCode::violated) return "invalid";
   return code == ExitCode::inconclusive ? "not-exercised" : "unavailable";
 }
@@ -191,7 +192,7 @@ Markup to_sections(const CampaignSummary& night, const char* run_page) {
   for (const KnownFailure& known : night.long_not_seen) not_seen += named_item(known.failure, known.link);
   for (const KnownFailure& known : night.expired) expired += named_item(known.failure, known.link);
   return render("campaign.html#campaign",
-                {{"style", header_class(outcome.code)},
+                {{"style", header_class(night, outcome.code)},
                  {"title", night.builds.empty() ? night.campaign.name : tested_systems(night)},
                  {"name", night.campaign.name},
                  {"builds", build_lines(night)},
@@ -203,6 +204,7 @@ Markup to_sections(const CampaignSummary& night, const char* run_page) {
                  {"seed", night.campaign.seed},
                  {"next", night.next_command},
                  {"problems", problems},
+                 {"never_run", fmt::to_string(fmt::join(night.never_run, ", "))},
                  {"plans", plan_table(night.plans).html()},
                  {"trend", trend_plot(night.trend)},
                  {"failures", failures},

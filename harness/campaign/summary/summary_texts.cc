@@ -13,6 +13,7 @@
 #include "harness/campaign/summary/outcome.h"
 #include "harness/campaign/summary/search_depth.h"
 #include "harness/campaign/summary/summary_reports.h"
+#include "harness/record/results/stored_json.h"
 #include "harness/report/junit.h"
 #include "harness/text/escape.h"
 #include "harness/text/quantities.h"
@@ -85,6 +86,8 @@ std::string headline_with(const CampaignSummary& night, std::string (*quote)(con
   if (night.silent > 0) text += fmt::format(", {} inconclusive", night.silent);
   if (!night.harness_failures.empty()) text += ", " + counted(night.harness_failures.size(), "harness failure");
   if (fresh == 0 && problems.empty() && is_too_short(night)) text += "; too short to mean much";
+  if (fresh == 0 && !night.never_run.empty())
+    text += fmt::format("; {} never ran", counted(night.never_run.size(), "test"));
   if (const std::vector<std::string> kinds = never_worked(night); !kinds.empty())
     text += "; never worked: " + quote(for_terminal(fmt::to_string(fmt::join(kinds, ", "))));
   if (!night.missing.empty())
@@ -235,9 +238,13 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
   text += failed_plans_markdown(night);
   for (const FailureGroup& group : night.failures) {
     const RunRow& best = group.runs.front();
-    text += fmt::format("\n- {} {}, {}: {}\n", status_of(group), code(group.name), counted(group.runs.size(), "run"),
+    text += fmt::format("\n- {} {}, {}: {}\n", status_of(group), code(group.name), counted(group.run_count(), "run"),
                         code(best.why));
     if (!group.link.empty()) text += fmt::format("  - {}\n", plain_or_code(group.link, ":/.-#?="));
+    if (!group.outdated_entry.empty()) {
+      text += fmt::format("  - replace the entry {} with this fingerprint, since it may also match other failures\n",
+                          code(group.outdated_entry));
+    }
     if (!best.cause.needs.empty())
       text += fmt::format("  - needs, by experiment: {}\n", plain_or_code(best.cause.needs, " ,;:-()"));
     if (!best.cause.guess.empty()) text += fmt::format("  - guess: {}\n", plain_or_code(best.cause.guess, " ,.'"));
@@ -262,6 +269,10 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
                         plain_or_code(one.feature, " -:"), plain_or_code(one.build, " -"),
                         plain_or_code(one.reason, " -,/"));
   }
+  if (night.new_failures() == 0 && !night.never_run.empty()) {
+    const std::string names = elided(fmt::to_string(fmt::join(night.never_run, ", ")), 300);
+    text += fmt::format("\n- never ran: {}\n", plain_or_code(names, " ,-"));
+  }
   for (const KnownFailure& one : night.long_not_seen) {
     text += fmt::format("\n- known failure that has not occurred for 30 days: {}\n", code(one.failure));
   }
@@ -277,7 +288,7 @@ std::string to_junit(const CampaignSummary& night) {
     cases.push_back({.name = group.fingerprint,
                      .element = group.is_known ? "skipped" : "failure",
                      .message = group.is_known ? "known: " + group.link : best.why,
-                     .text = fmt::format("{} of build {}, plan {}, seed {}; {}", counted(group.runs.size(), "run"),
+                     .text = fmt::format("{} of build {}, plan {}, seed {}; {}", counted(group.run_count(), "run"),
                                          best.build, best.plan, best.seed, best.folder)});
   }
   for (const Problem& problem : outcome_of(night).problems) {
@@ -285,6 +296,8 @@ std::string to_junit(const CampaignSummary& night) {
     if (!problem.subject.empty()) name += ": " + problem.subject;
     cases.push_back({.name = name, .element = "error", .message = problem.text});
   }
+  for (const std::string& entry : night.never_run)
+    cases.push_back({.name = entry, .element = "skipped", .message = "the campaign ended before this test ran"});
   cases.push_back({.name = "runs", .text = headline(night), .time_s = night.load_s});
   return junit_suite(night.campaign.name, night.campaign.started, cases);
 }
@@ -338,6 +351,8 @@ std::string to_json(const CampaignSummary& night) {
                         {"headline", headline(night)},
                         {"never_worked", json::value_from(never_worked(night))},
                         {"missing", json::value_from(night.missing)},
+                        {"never_run", JsonWriter()(night.never_run)},
+                        {"needs_more_time", needs_more_time(night)},
                         {"problems", std::move(problems)},
                         {"started", night.campaign.started},
                         {"seed", night.campaign.seed},

@@ -29,8 +29,7 @@ void write_sweep_pages(const Campaign& campaign, const CampaignSweeps& sweeps, c
                        const std::filesystem::path& directory) {
   for (const auto& [build, sweep] : sweeps) {
     SweepReport report = sweep.report();
-    for (auto& [fingerprint, failure] : report.failures)
-      failure.result.run.clear();  // the campaign's page has the links
+    for (auto& [key, failure] : report.failures) failure.result.run.clear();  // the campaign's page has the links
     const std::string stem = directory / fmt::format("{}{}-{}", sweep_page_prefix, build + 1, shard.k);
     std::string title = "Sweep";
     if (campaign.builds.size() > 1) title += " of " + campaign.builds[build].name;

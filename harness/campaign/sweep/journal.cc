@@ -9,11 +9,18 @@
 #include "harness/record/directory/points_file.h"
 #include "harness/record/results/results_fields.h"
 #include "harness/text/terminal_text.h"
+#include "harness/verdict/diagnosis/symptom.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
 
-BOOST_DESCRIBE_STRUCT(SweepResult, (), (key, status, reason, fingerprint, run, points, verdict))
+BOOST_DESCRIBE_STRUCT(SweepResult, (), (key, status, reason, fingerprint, run, points, verdict, failures))
+
+std::string SweepResult::failure_key() const {
+  std::string all = failures.empty() ? fingerprint : std::to_string(static_cast<int>(urgency_of(failures.front())));
+  for (const RunFailure& failure : failures) all += " " + failure.fingerprint;
+  return all;
+}
 
 SweepJournal::SweepJournal(const std::filesystem::path& file, bool resumes, BuildIdentity build)
     : build_(std::move(build)), identity_file_(file.native() + identity_extension) {
@@ -47,10 +54,10 @@ SweepJournal::SweepJournal(const std::filesystem::path& file, bool resumes, Buil
   std::set<std::string> has_evidence;
   for (auto& [key, result] : results_) {
     if (!exists(file.parent_path() / result.run)) result.run.clear();
-    if (!result.run.empty()) has_evidence.insert(result.fingerprint);
+    if (!result.run.empty()) has_evidence.insert(result.failure_key());
   }
   for (const auto& [key, result] : results_) {
-    if (result.is(RunStatus::failed) && has_evidence.insert(result.fingerprint).second) repeats_.insert(key);
+    if (result.is(RunStatus::failed) && has_evidence.insert(result.failure_key()).second) repeats_.insert(key);
   }
 }
 

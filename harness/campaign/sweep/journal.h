@@ -23,7 +23,10 @@ struct SweepResult {
   std::string run{};                     // the directory of a failure, beside the journal; empty: it is not there
   std::vector<nemesis::Point> points{};  // of a survey
   int verdict = 0;                       // a checker::Verdict
+  std::vector<RunFailure> failures{};
 
+  // Equal for runs with the same failures. It begins with their urgency, so that safety violations sort first.
+  std::string failure_key() const;
   bool is(RunStatus wanted) const { return status == static_cast<int>(wanted); }
 };
 

@@ -35,8 +35,10 @@ void execute_sweep(Sweep& sweep, const SweepLimits& limits) {
   };
   const auto finished = [&](const RunSpec& run, RunOutcome outcome) {
     const bool has_failed = outcome.status == RunStatus::failed;
-    const bool is_surplus = outcome.status != RunStatus::passed &&
-                            ++kept[{outcome.status, has_failed ? outcome.results->fingerprint : ""}] > max_kept;
+    const bool is_surplus =
+        outcome.status != RunStatus::passed &&
+        ++kept[{outcome.status, has_failed ? SweepResult{.failures = outcome.results->failures}.failure_key() : ""}] >
+            max_kept;
     sweep.finish(run.id, run.directory, outcome, !is_surplus);
     if (is_surplus || outcome.status == RunStatus::passed) std::filesystem::remove_all(run.directory);
     must_stop |= !limits.keeps_going && (has_failed || outcome.status == RunStatus::harness_failure);
@@ -63,7 +65,7 @@ ExitCode run_sweep(const SweepSubject& subject, const SweepOptions& options, con
   Sweep sweep(subject, options);
   execute_sweep(sweep, limits);
   SweepReport report = sweep.report();
-  for (auto& [fingerprint, failure] : report.failures) {
+  for (auto& [key, failure] : report.failures) {
     const auto needs_simulation = [](const auto& one) { return one.point.kind == nemesis::EventKind::thread; };
     const RunDirectory run(sweep.directory() / failure.result.run);
     if (!failure.first.disturbances.empty() && std::ranges::none_of(failure.first.disturbances, needs_simulation) &&

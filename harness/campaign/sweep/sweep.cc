@@ -169,6 +169,7 @@ void Sweep::finish(std::size_t id, const fs::path& run, RunOutcome& outcome, boo
   result.reason = valid_utf8(outcome.reason);
   if (outcome.status == RunStatus::failed) {
     result.fingerprint = outcome.results->fingerprint;
+    result.failures = outcome.results->failures;
     if (is_kept && run.parent_path() == directory_) result.run = run.filename();
   }
   journal_.add(result, RunDirectory(run));
@@ -181,7 +182,7 @@ SweepReport Sweep::report() const {
   for (const SweepAttempt& attempt : attempts_) report.count(attempt, journal_.find(attempt.key()));
   for (const auto& [key, result] : journal_.results()) {  // also those of attempts that have not been listed again
     if (result.is(RunStatus::failed))
-      report.failures.try_emplace(result.fingerprint, SweepReport::Failure{{}, result, 1});
+      report.failures.try_emplace(result.failure_key(), SweepReport::Failure{{}, result, 1});
   }
   return report;
 }

@@ -64,7 +64,7 @@ void SweepReport::count(const SweepAttempt& attempt, const SweepResult* result) 
   const bool has_failed = result != nullptr && result->is(RunStatus::failed),
              has_passed = result != nullptr && result->is(RunStatus::passed);
   if (has_failed) {
-    Failure& failure = failures.try_emplace(result->fingerprint, Failure{attempt, *result}).first->second;
+    Failure& failure = failures.try_emplace(result->failure_key(), Failure{attempt, *result}).first->second;
     if (failure.result.run.empty()) failure = {attempt, *result, failure.runs};
     ++failure.runs;
   }
@@ -118,7 +118,7 @@ std::string SweepReport::text(const std::filesystem::path& directory) const {
   for (std::size_t gap = 0; gap < std::min(gaps.size(), max_gaps); ++gap)
     lines += fmt::format("not swept: {}\n", for_terminal(gaps[gap]));
   if (!harness_failure.empty()) lines += fmt::format("harness failure: {}\n", for_terminal(harness_failure));
-  for (const auto& [fingerprint, failure] : failures) {
+  for (const auto& [key, failure] : failures) {
     lines += fmt::format(
         "{}\n  {}\n  {}\n{}\n", for_terminal(attempt_words(*this, failure.first)), for_terminal(failure.result.reason),
         frequency_words(failure),
@@ -129,7 +129,7 @@ std::string SweepReport::text(const std::filesystem::path& directory) const {
 
 std::string SweepReport::html() const {
   TemplateList failed, problems;
-  for (const auto& [fingerprint, failure] : failures) {
+  for (const auto& [key, failure] : failures) {
     failed.push_back({{"attempt", attempt_words(*this, failure.first)},
                       {"reason", failure.result.reason},
                       {"frequency", frequency_words(failure)},

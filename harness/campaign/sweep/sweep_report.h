@@ -34,7 +34,7 @@ struct SweepReport {
   std::string target{};
   std::vector<Activity> activities{};
   Counts singles{}, pairs{};
-  std::map<std::string, Failure> failures{};  // by fingerprint
+  std::map<std::string, Failure> failures{};  // by SweepResult::failure_key()
   std::vector<std::string> gaps{};            // why some points are unknown
   std::string harness_failure{};
 

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/record/directory/simulation_file.h"
 #include "harness/spec/script/scenario.h"
@@ -45,6 +46,7 @@ struct Test {
   std::filesystem::path build{};  // the program or image under test; empty: the one that the target names
   TestClock clock{};
   Policy policy{};
+  std::vector<std::string> known{};  // patterns of fingerprints; such failures end no run and come last in its results
 
   std::string listing{};      // the text whose lines the steps cite; a schedule has none
   std::string command{};      // creates this test again; empty: only its run directory does

@@ -15,8 +15,9 @@ struct TestManifest {
   std::string build, command;
   TestClock clock;
   Policy policy;
+  std::vector<std::string> known;
 };
-BOOST_DESCRIBE_STRUCT(TestManifest, (), (build, command, clock, policy))
+BOOST_DESCRIBE_STRUCT(TestManifest, (), (build, command, clock, policy, known))
 BOOST_DESCRIBE_STRUCT(TestClock, (), (is_simulated, recorded))
 BOOST_DESCRIBE_STRUCT(Policy, (),
                       (is_schedule, checks_steps, min_operations, stops_at_crash, accepts_new_client,
@@ -51,8 +52,14 @@ void write_test(const Test& test, const RunDirectory& directory) {
   } else {
     write_file(directory.scenario(), test.listing);
   }
-  const TestManifest manifest{test.build, test.command, test.clock, test.policy};
+  const TestManifest manifest{test.build, test.command, test.clock, test.policy, test.known};
   write_file(directory.test(), to_json_line(manifest, {.keeps_bytes = true}));
+}
+
+std::vector<std::string> read_known_patterns(const RunDirectory& directory) try {
+  return read_test_manifest(directory.test()).value_or(TestManifest()).known;
+} catch (const ConfigError&) {  // a run can be checked without that file
+  return {};
 }
 
 Test read_test(const RunDirectory& directory, const std::function<void(Target&)>& inspect) {
@@ -75,6 +82,7 @@ Test read_test(const RunDirectory& directory, const std::function<void(Target&)>
   test.command = manifest->command;
   test.clock = manifest->clock;
   test.policy = manifest->policy;
+  test.known = manifest->known;
   return test;
 }
 

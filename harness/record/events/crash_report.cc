@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <span>
 
 #include "harness/text/terminal_text.h"
 
@@ -77,6 +78,9 @@ class CrashDump {
     } else if (const std::size_t signal = *first(DumpLine::signal); !aborted() || !blame_error_before(signal)) {
       blame(signal, CrashReport::Kind::signal);
     }
+    // A logger and the runtime may each announce the same crash.
+    const auto last_few = std::span(found).last(std::min<std::size_t>(found.size(), 5));
+    quoted_.insert(last_few.begin(), last_few.end());
     for (const std::size_t at : quoted_) report_.excerpt.push_back(lines_[at]);
     return std::move(report_);
   }

@@ -34,11 +34,27 @@ std::string status_signature(const std::string& status) {
   return status.starts_with("signal") ? "signal" : "exit";
 }
 
+// Rust prints no stack by default. The line number counts only for the standard library's own messages, since any edit
+// of the file changes it.
+std::string place_of_rust_panic(const CrashReport& report) {
+  static const RE2 place(R"(panicked at .*?(?:(\w+)/)?(\w+)\.rs:(\d+))");
+  static const RE2 standard(
+      R"(unwrap\(\)|explicit panic|unreachable code$|`left .= right` failed$|attempt to |out of bounds)");
+  for (const std::string& line : report.excerpt) {
+    std::string directory, file, number;
+    if (!RE2::PartialMatch(line, place, &directory, &file, &number)) continue;
+    return "-in-" + signature_slug(file == "mod" ? directory : file, 40) +
+           (RE2::PartialMatch(report.cause, standard) ? "-" + number : "");
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string line_signature(std::string_view log_line) {
   static const RE2 structured(R"re(\b(?:msg|message)(?:": ?|=)"((?:[^"\\]|\\.)+))re");
   static const RE2 variable_parts[] = {
+      {R"(^\.\.\.\w*)"},                                                   // a word that was cut
       {R"((\\x1b|\x1b)\[[\d;]*m)"},                                        // colors
       {R"(thread ['"][^'"]*['"]|[ =]"[^"]*")"},                            // quoted values
       {R"([\w.@+\-]*(/[\w.@+\-]+)+|[\w\-]+\.\w+:\d+)"},                    // paths and source locations
@@ -48,13 +64,14 @@ std::string line_signature(std::string_view log_line) {
   std::string text(log_line), message;
   if (RE2::PartialMatch(text, structured, &message)) text = message;
   for (const RE2& part : variable_parts) RE2::GlobalReplace(&text, part, " ");
-  return signature_slug(text, 80);
+  return signature_slug(text, 160);
 }
 
 std::string crash_signature(const NodeExit& exit) {
-  // What follows these in a message is mostly data.
-  static const RE2 generic(R"((\w+(?:Error|Exception)\b|\w+Sanitizer: [\w\-]+|runtime error: \w+ \w+|unwrap\(\)|)"
-                           R"(index out of bounds|concurrent map|double free|SIG[A-Z]+))");
+  // Many bugs share these messages. What follows them is mostly data, except in an exception or an error value.
+  static const RE2 generic(R"((\w+(?:Error|Exception)\b.*|\w+Sanitizer: [\w\-]+|runtime error: \w+ \w+|)"
+                           R"(unwrap\(\)(?:` on an .*)?|index out of bounds|concurrent map|double free|SIG[A-Z]+))");
+  static const RE2 quoted(R"( '[^']*')");
   static const RE2 qualifiers(R"(::h[0-9a-f]{16}$|\.func[\d.]+$)"), scope(R"(^.*[.:])");
   // A program's name differs between builds, and the parameters of a C++ function would crowd out the assertion.
   static const RE2 c_assertion(R"(^.*?:\d+: (?:.*?(\w+)\(.*|(\w+)): Assertion )");
@@ -63,9 +80,12 @@ std::string crash_signature(const NodeExit& exit) {
   if (report.kind != CrashReport::Kind::signal &&
       (report.frames.empty() || !RE2::PartialMatch(report.cause, generic, &name))) {
     RE2::Replace(&report.cause, c_assertion, R"(\1\2 assertion )");
-    if (std::string signature = line_signature(report.cause); !signature.empty()) return signature;
+    if (std::string signature = line_signature(report.cause); !signature.empty())
+      return signature + place_of_rust_panic(report);
   }
-  name = name.empty() ? status_signature(exit.status) : signature_slug(name, 40);
+  RE2::GlobalReplace(&name, quoted, " ");
+  name = line_signature(name);
+  if (name.empty()) name = status_signature(exit.status);
   if (!report.frames.empty()) name += "-in";
   for (std::string& frame : report.frames) {
     RE2::Replace(&frame, qualifiers, "");

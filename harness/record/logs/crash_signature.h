@@ -1,5 +1,5 @@
-// Short names by which crashes and log alarms are grouped. They consist of lower-case letters and dashes, and contain
-// no time, address, number, path or node name. Unlike fingerprints, they may change between releases. Pure; any thread.
+// The names of crashes and log alarms in fingerprints and groups. They consist of lower-case words, and contain
+// no time, address, number, path or node name. `known` files list them, so they must not change. Pure; any thread.
 
 #pragma once
 

@@ -15,9 +15,11 @@
 #include <fstream>
 #include <iomanip>
 #include <memory>
+#include <set>
 #include <stdexcept>
 #include <string_view>
 
+#include "harness/record/logs/crash_signature.h"
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/record/redaction/secrets.h"
@@ -29,7 +31,8 @@ namespace ordeal::harness {
 namespace {
 
 constexpr std::size_t block_size = 64 * 1024;
-constexpr std::size_t longest_match = 4096;  // length of a match that can be found across the border of two pieces
+constexpr std::size_t max_distinct_alarms = 100;  // in one file
+constexpr std::size_t longest_match = 4096;       // length of a match that can be found across the border of two pieces
 
 bool in_path(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
@@ -64,7 +67,7 @@ class Scanner {
   Scanner(const AlarmMatcher& alarms, std::size_t at_most)
       : alarms_(alarms), at_most_(at_most), overlap_(alarms.overlap()) {}
 
-  bool wants_more() const { return !alarms_.empty() && counted_ < at_most_; }
+  bool wants_more() const { return !alarms_.empty() && signatures_.size() < max_distinct_alarms; }
 
   void feed(std::string_view bytes) {
     while (!bytes.empty() && wants_more()) {
@@ -127,20 +130,29 @@ class Scanner {
     }
   }
 
+  // Signatures are too slow for a million alarms, most of which differ only in their numbers.
+  bool is_new(const std::string& text) {
+    std::string letters = text;
+    std::erase_if(letters, [](unsigned char c) { return std::isdigit(c) != 0; });
+    if (seen_.size() > 10'000) seen_.clear();
+    return seen_.insert(letters).second && signatures_.insert(line_signature(text)).second;
+  }
+
   void search(std::string_view piece, bool continues) {
     if (line_found_ || (!in_pieces_ && piece.starts_with(harness_mark))) return;
     const std::size_t first = alarms_.find(piece, in_pieces_);
     if (first == std::string_view::npos) return;
     line_found_ = true;
-    if (permitted_because_.empty()) ++counted_;
-    // Excused alarms count after all if the node crashes before its next start; even then no more than these are
-    // needed.
-    if (!permitted_because_.empty() && found_.size() - life_began_ >= at_most_) return;
     constexpr std::size_t shown_before = 100;
     const std::size_t begin = first > shown_before ? first - shown_before : 0;
     const bool cut = begin > 0 || in_pieces_;
     std::string text = (cut ? "..." : "") + printable(redacted(piece).substr(begin));
     if (continues && !text.ends_with("...")) text += "...";
+    // Excused alarms count after all if the node crashes before its next start, and have a limit of their own.
+    const bool counts = permitted_because_.empty();
+    const bool has_room = (counts ? counted_ : found_.size() - life_began_) < at_most_;
+    if (!(counts && is_new(text)) && !has_room) return;
+    if (counts) ++counted_;
     found_.push_back(
         {.node = {}, .file = {}, .line = line_, .text = std::move(text), .permitted_because = permitted_because_});
   }
@@ -155,6 +167,7 @@ class Scanner {
   std::vector<std::shared_ptr<RE2>> expected_crashes_;
   std::size_t after_expected_crash_ = 0;  // the number of the line that follows its report
   std::vector<LogAlarm> found_;
+  std::set<std::string> seen_, signatures_;
   std::size_t counted_ = 0;        // how many of found_ are not permitted
   std::size_t life_began_ = 0;     // index in found_ of the first alarm in the node's present life
   std::string permitted_because_;  // applies to what the node writes now
@@ -253,13 +266,16 @@ std::vector<LogAlarm> scan_logs(const std::filesystem::path& run_folder, const s
   std::vector<LogAlarm> all;
   for (const std::string& node : node_folders(run_folder / "nodes")) {
     std::size_t left = per_node;
+    std::set<std::string> signatures;
     for (const char* name : {standard_error, standard_output}) {
       const std::filesystem::path file = std::filesystem::path("nodes") / node / name;
-      if (left == 0 || !std::filesystem::exists(run_folder / file)) continue;
+      if (!std::filesystem::exists(run_folder / file)) continue;
       for (LogAlarm& alarm : alarms_in_log(run_folder / file, Scanner(matcher, left))) {
         alarm.node = node;
         alarm.file = file;
-        if (alarm.permitted_because.empty() && left-- == 0) break;
+        const bool counts = alarm.permitted_because.empty();
+        if (counts && !signatures.insert(line_signature(alarm.text)).second && left == 0) continue;
+        if (counts && left > 0) --left;
         all.push_back(std::move(alarm));
       }
     }

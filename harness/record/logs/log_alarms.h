@@ -49,10 +49,11 @@ class AlarmMatcher {
 
 // Finds every line of nodes/*/{stdout,stderr}.log that contains one of `alarms` as a plain substring, or matches one of
 // `patterns`, regular expressions of RE2. Sorted by node, file and line; for each node only the first `per_node`, not
-// counting permitted ones. An alarm within a path does not count, since a folder may have any name, unless the
-// alarm itself contains a slash; patterns match anywhere. Needs only the run folder, no cluster. Reads in pieces, so a
-// log of many gigabytes, a single huge line or binary junk takes time but no memory. In a line of more than 64 KiB, a
-// match of more than 4 KiB may be missed. Throws if a log cannot be read.
+// counting permitted ones, and then the first of each further signature (crash_signature.h). An alarm within a path
+// does not count, since a folder may have any name, unless the alarm itself contains a slash; patterns match anywhere.
+// Needs only the run folder, no cluster. Reads in pieces, so a log of many gigabytes, a single huge line or binary junk
+// takes time but no memory. In a line of more than 64 KiB, a match of more than 4 KiB may be missed. Throws if a log
+// cannot be read.
 std::vector<LogAlarm> scan_logs(const std::filesystem::path& run_folder, const std::vector<std::string>& alarms,
                                 std::size_t per_node = max_alarms_per_node,
                                 const std::vector<std::string>& patterns = {});

@@ -7,6 +7,16 @@
 
 namespace ordeal::harness {
 
+bool fingerprint_matches(std::string_view pattern, std::string_view fingerprint) {
+  return pattern.ends_with('*') ? fingerprint.starts_with(pattern.substr(0, pattern.size() - 1))
+                                : fingerprint == pattern;
+}
+
+bool is_listed_as(std::string_view pattern, const RunFailure& failure) {
+  return fingerprint_matches(pattern, failure.fingerprint) ||
+         std::ranges::any_of(failure.former_fingerprints, std::bind_front(fingerprint_matches, pattern));
+}
+
 const checker::Finding* commands_finding(const Results& results) {
   const auto found =
       std::ranges::find(results.findings, check_name(checker::CheckKind::commands), &checker::Finding::check);
@@ -15,7 +25,7 @@ const checker::Finding* commands_finding(const Results& results) {
 
 const checker::Finding* decisive_finding(const Results& results) {
   const auto found = std::ranges::max_element(results.findings, {}, [&](const checker::Finding& finding) {
-    return std::pair(finding.verdict, results.fingerprint.starts_with(finding.check + "/"));
+    return std::pair(results.fingerprint.starts_with(finding.check + "/"), finding.verdict);
   });
   return found == results.findings.end() ? nullptr : &*found;
 }

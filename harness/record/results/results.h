@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -129,6 +130,21 @@ struct Outage {
   std::vector<RepeatedLogLine> logged{};  // the lagging node first, then the most frequent
 };
 
+// One thing that went wrong in a run, together with what follows from it (verdict/diagnosis/failures.h).
+struct RunFailure {
+  std::string fingerprint{}, symptom{};
+  checker::Verdict verdict = checker::Verdict::invalid;
+  std::string summary{};
+  std::vector<std::string> explains{};  // the other checks whose findings follow from it
+  std::vector<std::string>
+      former_fingerprints{};  // as versions up to 0.3.0 computed them; `known` files may list these
+  bool is_known = false;      // to the campaign that started the run
+};
+
+// `pattern` is a fingerprint, or a prefix followed by `*`.
+bool fingerprint_matches(std::string_view pattern, std::string_view fingerprint);
+bool is_listed_as(std::string_view pattern, const RunFailure& failure);  // by its fingerprint or a former one
+
 struct Results {
   std::string plan;  // name
   std::string target;
@@ -154,18 +170,19 @@ struct Results {
   std::string folder;          // of the run, where it was judged; empty: it has none
   Build build;
   RunCoverage coverage;
-  std::string fingerprint;                 // of its failure (fingerprint.h); empty: it did not fail
+  std::string fingerprint;                 // of the first of `failures`; empty: it did not fail
   std::chrono::nanoseconds overloaded{0};  // of the load: the machine was too slow for the run
   std::uint64_t last_step_line = 0;        // the highest line of the scenario whose step has ended; 0: none, or unknown
   std::string firewall{};                  // as Firewall::name(); empty: none needed, or unknown
   std::optional<BrokenRule> broken_rule{};
-  std::map<std::string, std::string> other_fingerprints{};  // of further sanitizer reports and exits, with sentences
+  std::map<std::string, std::string> other_fingerprints{};  // of the other failures, with their summaries
   std::vector<std::string> missing{};                       // the faults and guarantees that the machine did not offer
   std::string title{};  // the failure in one sentence (failure_title.h); empty: the decisive finding says it best
   std::optional<Outage> outage{};
+  std::vector<RunFailure> failures{};  // the most important first; results of earlier versions have none
 };
 
-// Of the worst findings, the one that determines the fingerprint, or else the first. nullptr: there are no findings.
+// The finding that determines the fingerprint, or else the first of the worst. nullptr: there are no findings.
 const checker::Finding* decisive_finding(const Results& results);
 OutcomeCounts all_operations(const Results& results);
 const checker::Finding* commands_finding(const Results& results);  // nullptr: the run had no test commands

@@ -32,10 +32,11 @@ BOOST_DESCRIBE_STRUCT(RaftLogRow, (), (node, note, time, last_index, committed, 
 BOOST_DESCRIBE_STRUCT(BrokenRule, (), (rule, statement, time, index, first_index, logs))
 BOOST_DESCRIBE_STRUCT(RepeatedLogLine, (), (node, text, times))
 BOOST_DESCRIBE_STRUCT(Outage, (), (lagging, from, to, logged))
+BOOST_DESCRIBE_STRUCT(RunFailure, (), (fingerprint, symptom, verdict, summary, explains, former_fingerprints, is_known))
 BOOST_DESCRIBE_STRUCT(Results, (),
                       (verdict, plan, target, seed, started, zero_unix, repeat_command, folder, load_began, load_ended,
                        ended, findings, other_keys, operations, errors, latencies, longest_stall, faults, exits,
                        suspects, seen_online, frozen, build, coverage, fingerprint, overloaded, leader_inferred_from,
-                       last_step_line, firewall, broken_rule, other_fingerprints, missing, title, outage))
+                       last_step_line, firewall, broken_rule, other_fingerprints, missing, title, outage, failures))
 
 }  // namespace ordeal::harness

@@ -19,6 +19,7 @@
 #include "harness/report/text/verdict_words.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
+#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -291,8 +292,12 @@ std::string to_summary(const Results& results, const std::string& report_path, b
   write_exits(page, results);
   write_frozen(page, results);
   page.gap();
-  if (!results.fingerprint.empty()) page.line(label("fingerprint") + for_terminal(results.fingerprint));
-  for (const auto& [other, sentence] : results.other_fingerprints) page.line(label("") + for_terminal(other));
+  for (const RunFailure& failure : failures_in(results)) {
+    const std::string explains = fmt::format("  (explains {})", fmt::join(failure.explains, ", "));
+    page.line(label(failure.fingerprint == results.fingerprint ? "fingerprint" : "") +
+              for_terminal(failure.fingerprint) + (failure.is_known ? "  (known)" : "") +
+              (failure.explains.empty() ? "" : for_terminal(explains)));
+  }
   if (!report_path.empty()) page.line(label("report") + for_terminal(report_path));
   if (!results.repeat_command.empty()) page.line(label("repeat") + for_terminal(results.repeat_command));
   page.line(label("exit code") + std::to_string(static_cast<int>(exit_code_of(results.verdict))));

@@ -52,7 +52,7 @@ void drop_assertions(script::Script& script) {
 bool needs_control(const Results& failure) {
   const auto is = [&](const char* prefix) { return failure.fingerprint.starts_with(prefix); };
   const bool is_oracle =
-      failure.verdict == checker::Verdict::unavailable || is("steps/same-state") || is("steps/await-same-members");
+      symptom_of(failure) == outage_symptom || is("steps/same-state") || is("steps/await-same-members");
   return is("growth/") || (is("steps/") && !is_oracle);
 }
 

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
+#include <sstream>
 
 #include "checker/phrases.h"
 #include "harness/cluster/adapter/adapter.h"
@@ -20,13 +21,14 @@
 #include "harness/spec/plan/plan.h"
 #include "harness/spec/target/abilities.h"
 #include "harness/spec/target/loopback_section.h"
-#include "harness/study/target/check_determinism.h"
 #include "harness/study/target/check_faults.h"
 #include "harness/study/target/check_operations.h"
 #include "harness/study/target/check_probes.h"
+#include "harness/study/target/check_runs.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
 #include "nemesis/plan/schedule.h"
+#include "os/descriptor.h"
 
 namespace ordeal::harness {
 namespace {
@@ -112,7 +114,8 @@ void check_cluster(const TargetCheck& check, const MachineGaps& unavailable, con
 
   FaultObservations seen;
   if (!service) {
-    report({TestStatus::skipped, "operations", "the target defines `test`; use `ordeal run` to try its commands"});
+    report({TestStatus::skipped, "faults",
+            "the target defines `test`; use `ordeal run` to try its commands under faults"});
   } else if (service->ok()) {
     check_operations(target, cluster.serving_nodes(), client, report);
     for (const auto& [name, action] : target.actions) {
@@ -143,15 +146,20 @@ int check_target(const TargetCheck& check) {
   std::fflush(stdout);
   const SandboxNetwork network = network_for(check.target, check.binary);
   const MachineGaps& unavailable = machine_gaps();
+  const os::Descriptor skipped_file = os::memory_file("");  // a label per line, written in the sandbox's process
+  const auto print = [&](const TargetTestResult& result) {
+    if (result.status == TestStatus::skipped) skipped_file.write_at(skipped_file.size(), result.label + "\n");
+    fmt::print("{}", to_text(result));
+    std::fflush(stdout);
+    return result.status == TestStatus::failed;
+  };
   const int code = run_in_guarded_sandbox(
       [&] {
         bool failed = false;
         std::vector<std::string> advice;
         check_cluster(check, unavailable, [&](const TargetTestResult& result) {
-          failed = failed || result.status == TestStatus::failed;
+          failed |= print(result);
           advice.insert(advice.end(), result.advice.begin(), result.advice.end());
-          fmt::print("{}", to_text(result));
-          std::fflush(stdout);
         });
         for (const std::string& line : advice) fmt::print("Before a campaign: {}\n", for_terminal(line));
         if (failed) {
@@ -163,8 +171,17 @@ int check_target(const TargetCheck& check) {
       },
       network);
   if (code != 0) return code;
+  if (check.target.test && print(check_test_commands(check))) return static_cast<int>(ExitCode::harness_failure);
   if (check.faults) fmt::print("{}\n", for_terminal(check_determinism(check)));
-  fmt::print("\nThe target passed all tests.\n");
+  std::vector<std::string> skipped;
+  std::istringstream labels(skipped_file.read_at(0, skipped_file.size()));
+  for (std::string label; std::getline(labels, label);) skipped.push_back(label);
+  if (skipped.empty()) {
+    fmt::print("\nThe target passed all tests.\n");
+  } else {
+    fmt::print("\nThe target passed the tests that ran. Skipped {}: {}.\n", counted(skipped.size(), "test"),
+               for_terminal(fmt::to_string(fmt::join(skipped, ", "))));
+  }
   return code;
 }
 

@@ -10,6 +10,7 @@
 #include "harness/text/quantities.h"
 #include "harness/verdict/diagnosis/clues.h"
 #include "harness/verdict/diagnosis/failing_group.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
 #include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
@@ -20,8 +21,9 @@ using std::chrono::nanoseconds;
 
 std::string stale_read_title(const checker::Witness& witness) {
   const checker::Event* missed = newest_change(witness);
-  const std::string anomaly = checker::named_anomaly(witness);
-  if (!anomaly.starts_with("stale read") || witness.call.f != "read" || missed == nullptr) return "";
+  const bool is_lost = witness.explanation.starts_with("Lost write");
+  const std::string anomaly = is_lost ? "lost write" : checker::named_anomaly(witness);
+  if ((!is_lost && !anomaly.starts_with("stale read")) || witness.call.f != "read" || missed == nullptr) return "";
   if (missed->node.empty() || serving_node(witness).empty()) return "";
   return fmt::format("{}: {} returned {}{}, after {} had acknowledged the {} {}", anomaly, serving_node(witness),
                      value_text(witness.completion.value), witness.key ? " for key " + *witness.key : "", missed->node,
@@ -95,7 +97,7 @@ void describe_outage(const checker::Finding& decisive, const HistoryDigest& hist
       describe_lag(behind->node, CheckKind::convergence, history, results))
     return;
   Results only_decisive;
-  only_decisive.verdict = results.verdict;
+  only_decisive.verdict = decisive.verdict;
   only_decisive.findings = {decisive};
   const std::vector<FailureMoment> moments = failure_window(only_decisive, history).moments;
   const bool has_stalled = is_step ? !step->outage.empty() : kind != CheckKind::steps && kind != CheckKind::convergence;
@@ -109,8 +111,13 @@ void describe_outage(const checker::Finding& decisive, const HistoryDigest& hist
 void add_failure_title(Results& results, const HistoryDigest& history, const RunStages& stages) {
   const checker::Finding* decisive = decisive_finding(results);
   if (results.fingerprint.empty() || decisive == nullptr) return;
-  if (decisive->witness) {
+  const RunFailure first = failures_in(results).front();
+  const bool is_loss = first.symptom.ends_with(lost_write_anomaly);
+  if (decisive->witness && (first.symptom.ends_with(stale_read_anomaly) || is_loss || results.failures.size() < 2)) {
     results.title = stale_read_title(*decisive->witness);
+    if (is_loss && !results.title.starts_with("lost write")) results.title = first.summary;
+  } else if (!decisive->summary.ends_with(first.summary) && first.symptom != outage_symptom) {
+    results.title = first.summary;  // the finding begins with another failure
   } else if (symptom_of(results) == outage_symptom && !may_concern_other_group(results, history)) {
     describe_outage(*decisive, history, stages, results);
   }

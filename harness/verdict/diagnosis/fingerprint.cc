@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <cctype>
 #include <iterator>
-#include <set>
 #include <string_view>
 #include <utility>
 
 #include "checker/formats/text/characters.h"
 #include "checker/pipeline/check_kind.h"
+#include "harness/record/events/crash_report.h"
 #include "harness/record/events/reason_for_end.h"
+#include "harness/record/logs/crash_signature.h"
+#include "harness/verdict/stage_findings.h"
 
 namespace ordeal::harness {
 namespace {
@@ -26,7 +28,7 @@ using std::chrono::nanoseconds;
 
 // A fault that was healed within this time before a failure may still be its cause.
 constexpr nanoseconds just_over = std::chrono::seconds(2);
-constexpr std::size_t longest_words = 60;
+constexpr std::size_t longest_anomaly = 200, longest_former_anomaly = 60;
 
 // "0x7f3a", "55d2cf01a2b0": an address or a hash, whose letters are digits, too.
 std::size_t length_of_hexadecimal(std::string_view text) {
@@ -55,7 +57,7 @@ std::string without_run_folder(std::string text) {
 }
 
 // "2026-12-18T05:57:09Z n3 assertion `index <= 41' failed" becomes "t-z-n-assertion-index-failed".
-std::string stable_words(const std::string& line) {
+std::string stable_words(const std::string& line, std::size_t longest, bool keeps_digits = false) {
   std::string text = without_run_folder(line);
   for (std::size_t at = 0; at < text.size(); ++at) {
     const bool begins = at == 0 || std::isalnum(static_cast<unsigned char>(text[at - 1])) == 0;
@@ -64,14 +66,14 @@ std::string stable_words(const std::string& line) {
   }
   std::string words;
   for (const char c : text) {
-    const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (keeps_digits && checker::is_digit(c));
     if (letter) {
       words += static_cast<char>(c | 0x20);
     } else if (!words.empty() && words.back() != '-') {
       words += '-';
     }
   }
-  words = words.substr(0, longest_words);
+  words = words.substr(0, longest);
   while (words.ends_with('-')) words.pop_back();
   return words;
 }
@@ -99,20 +101,6 @@ std::string shape_of(const Witness& witness) {
   return written ? "stale" : "unknown-value";
 }
 
-// Among the worst findings the one that is nearest to the cause: what a node says of itself comes before what clients
-// saw, which depends on chance, and both before a step that failed, which depends on the scenario.
-const Finding* decisive(const Results& results) {
-  if (results.verdict != Verdict::invalid && results.verdict != Verdict::unavailable) return nullptr;
-  const Finding* first = nullptr;
-  for (const Finding& finding : results.findings) {
-    if (finding.verdict != results.verdict) continue;
-    const CheckKind kind = check_kind(finding.check);
-    if (kind == CheckKind::raft || kind == CheckKind::log_alarms || kind == CheckKind::status) return &finding;
-    if (first == nullptr || check_kind(first->check) == CheckKind::steps) first = &finding;
-  }
-  return first;
-}
-
 // What a node wrote last before a signal ended it is chance, unless it says why.
 std::string reason_of(const NodeExit& crash) {
   const bool is_wordless =
@@ -120,15 +108,13 @@ std::string reason_of(const NodeExit& crash) {
   return is_wordless ? crash.status : reason_for_end(crash.last_lines);
 }
 
-std::string anomaly_of(const Finding& finding, const Results& results, const Anomalies& anomalies) {
-  if (const auto said = anomalies.find(finding.check); said != anomalies.end()) return stable_words(said->second);
-  if (finding.witness) return shape_of(*finding.witness);
-  // The first alarm, with the file that holds it.
-  if (check_kind(finding.check) == CheckKind::log_alarms && !finding.details.empty())
-    return stable_words(finding.details.front());
-  const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected);
-  if (check_kind(finding.check) != CheckKind::exits || crash == results.exits.end()) return "";
-  return stable_words(reason_of(*crash));
+// The last line of a node that exits with an error is likely its message, even if it has no telltale word.
+std::string crash_anomaly(const NodeExit& crash) {
+  const bool has_message =
+      crash_report(crash).cause.empty() && !crash.last_lines.empty() && crash.status != "exit status 0";
+  const std::string signature = crash_signature(crash);
+  const std::string message = has_message && signature == "exit" ? line_signature(crash.last_lines.back()) : "";
+  return (message.empty() ? signature : message).substr(0, longest_anomaly);
 }
 
 // Kinds of faults with a similar effect count as one: if a bug only needs, say, a node that is gone, chance decides
@@ -155,29 +141,61 @@ std::string_view fault_at(nanoseconds moment, const std::vector<FaultSpan>& faul
 
 }  // namespace
 
-std::string fingerprint_of(const Results& results, const std::vector<FaultSpan>& faults, const Anomalies& anomalies) {
-  const Finding* finding = decisive(results);
-  if (finding == nullptr) return "";
-  std::string text = finding->check;
-  if (const std::string anomaly = anomaly_of(*finding, results, anomalies); !anomaly.empty()) text += "/" + anomaly;
-  const nanoseconds moment = results.broken_rule   ? results.broken_rule->time
-                             : finding->witness    ? finding->witness->completion.time
-                             : results.seen_online ? results.seen_online->time
-                                                   : results.load_ended;
-  return text.append("/").append(fault_at(moment, faults));
+Violation violation_in(const Finding& finding, const std::string& anomaly) {
+  const CheckKind kind = check_kind(finding.check);
+  // The message of an assertion is its identifier, so its numbers do not vary.
+  Violation violation{finding, stable_words(anomaly, longest_anomaly, /*keeps_digits=*/kind == CheckKind::assertions),
+                      stable_words(anomaly, longest_former_anomaly)};
+  if (finding.witness) violation.time = finding.witness->completion.time;
+  if (!anomaly.empty()) return violation;
+  // The former names of these three also stood for lost writes and for crashes. A new entry of a `known` file must not
+  // match those.
+  if (finding.witness) {
+    violation.former_anomaly = shape_of(*finding.witness);
+    violation.anomaly = violation.former_anomaly == "stale" ? stale_read_anomaly : violation.former_anomaly;
+  } else if (kind == CheckKind::liveness) {
+    violation.anomaly = "no-recovery";
+  } else if (kind == CheckKind::availability) {
+    violation.anomaly = "outage";
+  } else if ((kind == CheckKind::read_back || kind == CheckKind::final_write) && finding.verdict == Verdict::invalid) {
+    violation.anomaly = lost_write_anomaly;
+  }
+  return violation;
 }
 
-std::map<std::string, std::string> fingerprints_of_other_exits(const Results& results, const std::string& fingerprint) {
-  const std::string check = checker::check_name(CheckKind::exits) + "/";
-  std::map<std::string, std::string> others;
-  std::set<std::string> nodes;  // a node's later exits may result from its first
-  for (const NodeExit& exit : results.exits) {
-    if (!fingerprint.starts_with(check) || exit.expected || !nodes.insert(exit.node).second) continue;
-    const std::string other = check + stable_words(reason_of(exit)) + fingerprint.substr(fingerprint.rfind('/'));
-    if (nodes.size() > 1 && other != fingerprint)
-      others.emplace(other, exit.node + " exited unexpectedly: " + reason_of(exit));
+std::vector<Violation> crashes_among(const std::vector<NodeExit>& exits, const std::vector<NodeExit>& recorded,
+                                     const RoleHistory& roles) {
+  std::vector<Violation> crashes;
+  for (std::size_t at = 0; at < exits.size(); ++at) {
+    const NodeExit& exit = exits[at];
+    if (exit.expected) continue;
+    crashes.push_back({check_exits({exit}), crash_anomaly(exit),
+                       stable_words(reason_of(recorded.at(at)), longest_former_anomaly), exit.time, exit.node,
+                       crash_report(exit).excerpt});
+    for (const RoleSpan& span : roles.spans()) {
+      if (span.leads() && span.first <= exit.time) crashes.back().was_follower = span.node != exit.node;
+    }
   }
-  return others;
+  return crashes;
+}
+
+std::vector<Violation> alarms_in(const Finding& finding) {
+  std::vector<Violation> alarms;
+  for (const std::string& detail : finding.details) {  // FILE:LINE: TEXT
+    const std::string text = detail.substr(detail.find(' ') + 1);
+    alarms.push_back({.finding = {finding.check, finding.verdict, alarms.empty() ? finding.summary : detail},
+                      .anomaly = line_signature(text),
+                      .former_anomaly = stable_words(detail, longest_former_anomaly),
+                      .lines = {text}});
+  }
+  return alarms;
+}
+
+std::string fingerprint_of(const std::string& check, const std::string& anomaly, nanoseconds time,
+                           const std::vector<FaultSpan>& faults) {
+  // A sanitizer finds a bug whatever has triggered it.
+  const std::string_view fault = check_kind(check) == CheckKind::sanitizers ? "any-fault" : fault_at(time, faults);
+  return check + (anomaly.empty() ? "" : "/") + anomaly + "/" + std::string(fault);
 }
 
 bool equal_except_for_fault(std::string_view one, std::string_view other) {

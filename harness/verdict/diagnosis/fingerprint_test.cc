@@ -10,6 +10,7 @@
 
 #include "harness/record/results/results_json.h"
 #include "harness/report/testing/sample_runs.h"
+#include "harness/verdict/diagnosis/failures.h"
 
 namespace ordeal::harness {
 namespace {
@@ -19,6 +20,24 @@ using checker::Event;
 using checker::EventType;
 using checker::Value;
 using checker::Verdict;
+
+using Anomalies = std::map<std::string, std::string>;
+
+RunFailure first_failure(Results results, const std::vector<FaultSpan>& faults, Anomalies anomalies) {
+  Violations violations;
+  for (const checker::Finding& finding : results.findings)
+    violations[finding.check] = {violation_in(finding, anomalies[finding.check])};
+  violations["exits"] = crashes_among(results.exits, results.exits);
+  if (const auto alarms = std::ranges::find(results.findings, "log-alarms", &checker::Finding::check);
+      alarms != results.findings.end() && !alarms->details.empty())
+    violations["log-alarms"] = alarms_in(*alarms);
+  add_failures(results, violations, faults, {});
+  return results.failures.empty() ? RunFailure() : results.failures.front();
+}
+
+std::string fingerprint_of(const Results& results, const std::vector<FaultSpan>& faults, const Anomalies& anomalies) {
+  return first_failure(results, faults, anomalies).fingerprint;
+}
 
 Event fingerprint_event(checker::Process process, EventType type, const char* f, Value value,
                         std::chrono::nanoseconds time) {
@@ -46,7 +65,7 @@ Results stale_read(std::int64_t old, Value seen, std::chrono::nanoseconds time) 
 TEST(Fingerprint, IsOfTheHistoryWhereAStepFailedToo) {
   Results results = stale_read(4, 4, 10s);
   results.findings.insert(results.findings.begin(), sample_finding("steps", Verdict::invalid, "s"));
-  EXPECT_EQ(fingerprint_of(results, {}, {}), "linearizable/stale/no-fault");
+  EXPECT_EQ(fingerprint_of(results, {}, {}), "linearizable/stale-read/no-fault");
 }
 
 TEST(Fingerprint, LeavesOutAddressesAndHashes) {
@@ -79,13 +98,14 @@ FaultSpan span(const char* kind, std::chrono::nanoseconds injected, std::chrono:
 
 TEST(Fingerprint, IsTheSameWhateverTheValuesAndTimes) {
   EXPECT_EQ(fingerprint_of(stale_read(7, 7, 20s), {span("partition", 15s, 30s), span("kill", 1s, 2s)}, {}),
-            "linearizable/stale/links");
-  EXPECT_EQ(fingerprint_of(stale_read(90, 90, 50s), {span("partition", 45s, 49s)}, {}), "linearizable/stale/links");
+            "linearizable/stale-read/links");
+  EXPECT_EQ(fingerprint_of(stale_read(90, 90, 50s), {span("partition", 45s, 49s)}, {}),
+            "linearizable/stale-read/links");
 }
 
 TEST(Fingerprint, TellsAValueThatNobodyWroteFromAStaleOne) {
   EXPECT_EQ(fingerprint_of(stale_read(7, 1000, 20s), {}, {}), "linearizable/unknown-value/no-fault");
-  EXPECT_EQ(fingerprint_of(stale_read(7, {}, 20s), {}, {}), "linearizable/stale/no-fault");
+  EXPECT_EQ(fingerprint_of(stale_read(7, {}, 20s), {}, {}), "linearizable/stale-read/no-fault");
 }
 
 TEST(Fingerprint, HasWhatACheckSaysAndTheLastWordsOfANodeWithoutNumbers) {
@@ -95,9 +115,11 @@ TEST(Fingerprint, HasWhatACheckSaysAndTheLastWordsOfANodeWithoutNumbers) {
   results.exits = {
       {.node = "n2", .expected = true, .status = "signal 9", .last_lines = {}},
       {.node = "n1", .expected = false, .status = "signal 6", .last_lines = {"raft.cc:41: index <= 7 failed"}}};
-  EXPECT_EQ(fingerprint_of(results, {}, {}), "exits/raft-cc-index-failed/no-fault");
+  EXPECT_EQ(fingerprint_of(results, {}, {}), "exits/index-failed/no-fault");
+  EXPECT_TRUE(is_listed_as("exits/raft-cc-index-failed/no-fault", first_failure(results, {}, {})));
   results.exits.back().last_lines = {"follower in term 7"};
-  EXPECT_EQ(fingerprint_of(results, {}, {}), "exits/signal/no-fault");
+  EXPECT_EQ(fingerprint_of(results, {}, {}), "exits/sigabrt/no-fault");
+  EXPECT_TRUE(is_listed_as("exits/signal/no-fault", first_failure(results, {}, {})));
 }
 
 struct RecordedFailure {
@@ -158,8 +180,8 @@ TEST(Fingerprint, OfARunThatDidNotFailThereIsNone) {
 }
 
 TEST(Fingerprint, AFailureIsTheSameWithFewerFaults) {
-  EXPECT_TRUE(equal_except_for_fault("linearizable/stale/nodes", "linearizable/stale/links"));
-  EXPECT_FALSE(equal_except_for_fault("linearizable/stale/links", "linearizable/unknown-value/links"));
+  EXPECT_TRUE(equal_except_for_fault("linearizable/stale-read/nodes", "linearizable/stale-read/links"));
+  EXPECT_FALSE(equal_except_for_fault("linearizable/stale-read/links", "linearizable/unknown-value/links"));
 }
 
 }  // namespace

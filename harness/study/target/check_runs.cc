@@ -1,4 +1,4 @@
-#include "harness/study/target/check_determinism.h"
+#include "harness/study/target/check_runs.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -12,35 +12,63 @@
 namespace ordeal::harness {
 namespace {
 
-std::string determinism_plan(const TargetCheck& check) {
+std::string short_plan(const TargetCheck& check, bool has_faults) {
   std::vector<std::string_view> faults;
   const auto add = [&]<typename Spec>(const Spec& spec) {
-    if (check.nodes > 2 && why_excluded(nemesis::FaultSpec{spec}, check.target).empty())
+    if (has_faults && check.nodes > 2 && why_excluded(nemesis::FaultSpec{spec}, check.target).empty())
       faults.push_back(Spec::Fault::name);
   };
   add(nemesis::KillSpec());
   add(nemesis::PauseSpec());
   add(nemesis::PartitionSpec());
   return fmt::format(
-      "name: determinism\nnodes: {}\nduration: 4s\nclients: 3\nrate: 20\nworkload: {{name: any}}\n"
+      "name: short\nnodes: {}\nduration: 4s\nclients: 3\nrate: 20\nworkload: {{name: any}}\n"
       "nemesis: {{interval: 1s, duration: 200ms..1s, faults: [{}]}}\n",
       check.nodes, fmt::join(faults, ", "));
 }
 
+RunSpec short_run(const TargetCheck& check, const std::string& name, bool is_simulated) {
+  write_file(check.folder / (name + ".yaml"), short_plan(check, /*has_faults=*/is_simulated));
+  TestImporter importer;
+  const TestSource source{{.name = check.folder / (name + ".yaml"),
+                           .target = check.file,
+                           .binary = check.binary,
+                           .deterministic = is_simulated},
+                          std::bind_front(&TestImporter::load, &importer)};
+  return source.run(1);
+}
+
 }  // namespace
+
+TargetTestResult check_test_commands(const TargetCheck& check) {
+  RunSpec run = short_run(check, "commands", /*is_simulated=*/false);
+  run.directory = check.folder / "commands";
+  TargetTestResult result{TestStatus::skipped, "commands", "they did not finish within a minute; try `ordeal run`"};
+  const BatchOptions batch = BatchOptions().within(std::chrono::minutes(1));
+  const auto note = [&](const RunSpec&, const RunOutcome& outcome) {
+    const checker::Finding* commands = outcome.results ? commands_finding(*outcome.results) : nullptr;
+    if (batch.interrupted()) return;
+    if (commands != nullptr && commands->verdict < checker::Verdict::unknown) {
+      result = {TestStatus::passed, "commands", "none failed in a short run without faults"};
+    } else {
+      result = {TestStatus::failed,
+                "commands",
+                commands != nullptr ? commands->summary : outcome.reason,
+                {},
+                "see " + as_typed(run.directory)};
+    }
+  };
+  run_in_order({run}, note, batch);
+  return result;
+}
 
 std::string check_determinism(const TargetCheck& check) {
   constexpr std::chrono::seconds timeout(30);
   const auto is_late = [end = std::chrono::steady_clock::now() + timeout] {
     return std::chrono::steady_clock::now() > end;
   };
-  write_file(check.folder / "determinism.yaml", determinism_plan(check));
   const RunDirectory first(check.folder / "deterministic-1"), second(check.folder / "deterministic-2");
-  TestImporter importer;
-  const TestSource source{
-      {.name = check.folder / "determinism.yaml", .target = check.file, .binary = check.binary, .deterministic = true},
-      std::bind_front(&TestImporter::load, &importer)};
-  std::vector<RunSpec> runs(2, source.run(1));
+  std::vector<RunSpec> runs(2, short_run(check, "determinism", /*is_simulated=*/true));
   runs.front().directory = first.path();
   runs.back().directory = second.path();
   std::string problem;

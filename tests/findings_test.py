@@ -1,0 +1,216 @@
+#!/usr/bin/env python3
+"""Tests that a known failure hides nothing, that green means tested, and that red is true: findings_test.py ORDEAL"""
+import json
+import sys
+
+from verdict_laws_test import POWER_FAILURE, READ, TOPOLOGIES, URL, Project, fault, main, sidecar, write
+
+PATIENT_READ = {"invoke": {**READ["invoke"], "expect": ["ok", "fail", "info"]}}
+COMMANDS = {"driver": ["${here}/launch", "drive"], "verifier": ["${here}/launch", "verify"], "within": "10s"}
+
+
+class Findings(Project):
+    def results(self):
+        return json.loads((self.root / "store/latest/results.json").read_text())
+
+    def summary(self, name="campaign.json"):
+        return max(self.root.glob(f"store/campaigns/night/*/{name}"), key=lambda file: file.stat().st_mtime).read_text()
+
+    def restart(self):
+        return self.scenario(write(1), write(2), PATIENT_READ, POWER_FAILURE, {"sleep": "1s"}, PATIENT_READ,
+                             exploratory=True)
+
+
+class KnownFailures(Findings):
+    def campaign_that_knows(self, code, test, *fingerprints, says=""):
+        (self.root / "known.yaml").write_text(json.dumps([{"failure": one} for one in fingerprints]))
+        return self.expect(code, *self.campaign(test, known="known.yaml", replays=1), says=says)
+
+    def test_a_campaign_fails_for_the_second_bug_alone_and_passes_once_that_is_fixed(self):
+        self.target(**{"log-alarms": ["slow apply", "lost an entry", "panic:"]})
+        for known, others, fingerprint in [
+                ("warns", ["warns", "forgets"], "linearizable/lost-write/nodes"),
+                ("warns", ["warns", "panics-at-restart"], "exits/panic-assignment-to-entry-in-nil-map/nodes"),
+                ("warns", ["warns", "leaderless"], "liveness/no-recovery/nodes"),
+                ("sometimes-stale", ["sometimes-stale", "forgets"], "linearizable/lost-write/no-fault"),
+                ("panics-at-restart", ["leaderless"], "liveness/no-recovery/nodes"),
+                ("leaderless", ["panics-at-restart"], "exits/panic-assignment-to-entry-in-nil-map/nodes"),
+                ("crashes-once", ["crashes-once", "read-only"], "final-write/no-fault")]:
+            with self.subTest((known, others)):
+                test = self.scenario(write(1), {"sleep": "3s"}) if known == "crashes-once" else self.restart()
+                self.build(known)
+                self.simulate(1, test)
+                listed = self.results()["fingerprint"]
+                self.campaign_that_knows(0, test, listed, says="no new failure, 1 known")
+                self.build(*others)
+                self.campaign_that_knows(1, test, listed, says="1 new failure.* Next: .* shrink")
+                new = [one["fingerprint"] for one in json.loads(self.summary())["failures"] if not one["known"]]
+                self.assertEqual(new, [fingerprint])
+
+    def test_a_frequent_alarm_hides_no_later_one(self):
+        self.target(**{"log-alarms": ["slow apply", "lost an entry"]})
+        self.build("warns", "panics")
+        self.campaign_that_knows(1, self.scenario(write(1), nodes=2), "log-alarms/warn-slow-apply-loop/*",
+                                 says="1 new failure, 1 known.* new `log-alarms/panic-")
+
+    def test_a_known_assertion_hides_no_failure_of_the_verifier(self):
+        self.target(test=COMMANDS)
+        for trait, code in (None, 0), ("forgets", 1):
+            self.build("asserts", trait)
+            self.campaign_that_knows(code, self.plan(3, fault("power-failure", ["n1"], 1.5)), "assertions/*")
+
+    def test_a_long_name_of_a_command_leaves_room_for_its_message(self):
+        template = self.root / "tests/consistency-of-replicas-after-healing"
+        template.mkdir(parents=True)
+        self.target(test={"template": "${here}/tests"})
+        fingerprints = set()
+        for message in "a value is malformed", "a write is lost":
+            for name, code in ("singleton_driver_load", "sleep 2"), ("finally_check_writes", f"echo {message}; exit 1"):
+                (template / name).write_text(f"#!/bin/sh\n{code}\n")
+                (template / name).chmod(0o755)
+            self.simulate(1, self.plan(2, fault("kill", ["n1"], 1)))
+            fingerprints.add(self.results()["fingerprint"])
+        self.assertEqual(len(fingerprints), 2)
+
+    def test_an_entry_of_an_earlier_version_excuses_only_what_it_matched(self):
+        self.target(**{"log-alarms": ["slow apply"]})
+        alarm = "log-alarms/nodes-n-stderr-log-warn-slow-apply-loop/*"
+        for traits, entry, code in [(["warns"], alarm, 0), (["warns", "forgets"], alarm, 1),
+                                    (["panics-at-restart"], "liveness/nodes", 0),
+                                    (["forgets"], "linearizable/stale/nodes", 0)]:
+            self.build(*traits)
+            self.campaign_that_knows(code, self.restart(), entry, says="1 known.* replace the entry")
+
+    def test_the_next_command_shrinks_the_new_failure(self):
+        self.build("sometimes-stale", "panics-at-restart")
+        self.campaign_that_knows(1, self.restart(), "linearizable/stale-read/*")
+        [run] = self.root.glob("store/campaigns/night/*/00001")
+        self.expect(0, "shrink", str(run), "--regression", "--to=crash.yaml")
+        self.assertIn("exits/panic-assignment", (self.root / "crash.yaml").read_text())
+
+    def test_a_merge_may_list_other_failures_than_the_campaign_did(self):
+        self.target(**{"log-alarms": ["slow apply"]})
+        self.build("warns", "forgets")
+        self.expect(1, *self.campaign(self.restart(), replays=1), says="2 new failures.* new `linearizable.* new `log-")
+        for patterns, code in (["linearizable/*"], 1), (["linearizable/*", "log-alarms/*"], 0):
+            (self.root / "known.yaml").write_text(json.dumps([{"failure": one} for one in patterns]))
+            self.expect(code, "campaign", "merge", "store", f"--store=merged-{code}", "--known=known.yaml")
+
+
+class Green(Findings):
+    def test_an_entry_or_a_fault_that_never_reaches_a_verdict_makes_a_campaign_incomplete(self):
+        self.target(test={**COMMANDS, "verifier": ["sh", "-c", "[ $(ls ${here}/restarted) ] && sleep 99; true"]})
+        (self.root / "launch").write_text((self.root / "launch").read_text().replace(
+            "exec", '[ -d "$4/started" ] && grep -q hangs "${0%/*}/traits.txt" && touch "${0%/*}/restarted"\n'
+                    '[ -d "$4" ] && [ ! -d "$4/started" ] && rm -f "${0%/*}/restarted"\nexec'))
+        tests = [self.scenario({"sleep": "1s"}, {kind: {"nodes": "n1", "duration": "10ms"}}, {"sleep": "1s"}, name=kind)
+                 for kind in ("pause", "kill")]
+        self.expect(0, *self.campaign(*tests, seeds=[1, 2, 3]))
+        self.build("hangs")
+        self.expect(2, *self.campaign(*tests, seeds=[1, 2, 3]),
+                    says="none of the 3 runs of kill was conclusive: commands: .* 3 runs with kill faults")
+        self.expect(0, *self.campaign(*tests, seeds=[1, 2]), says="2 inconclusive")
+
+    def test_entries_that_never_ran_are_named_and_the_page_is_amber(self):
+        tests = self.scenario(write(1), {"sleep": "3s"}, name="first"), self.scenario(write(1), name="second")
+        self.expect(0, *self.campaign(*tests, budget="2s", deterministic=False),
+                    says="1 test never ran.* never ran: second.* Next: .* campaign ./night.yaml .*--budget 10m")
+        self.assertIn('<header class="not-exercised">', self.summary("campaign.html"))
+        self.expect(0, *self.campaign(*tests), says="^(?!.*never ran)")
+        self.assertIn('<header class="valid">', self.summary("campaign.html"))
+
+    def test_a_short_search_is_amber_and_leads_to_a_longer_one(self):
+        self.target(nodes=1)
+        self.expect(0, *self.campaign("storm", seeds=None), says="too short to mean much.* Next: .* --budget 10m")
+        self.assertIn('<header class="not-exercised">', self.summary("campaign.html"))
+
+    def test_the_check_of_a_target_starts_its_driver_and_counts_what_it_skipped(self):
+        check = "targets", "check", "./target.yaml", "--without-faults"
+        self.target(test=COMMANDS)
+        self.expect(0, *check, says=r"ok commands.* Skipped \d tests: .*faults")
+        self.target(test={**COMMANDS, "driver": [sys.executable, "${here}/missing.py"]})
+        self.expect(255, *check, says="FAIL commands driver could not start")
+
+    def test_the_final_write_must_be_readable(self):
+        for trait, code in (None, 0), ("drops-writes", 1):
+            self.build(trait)
+            self.simulate(code, self.restart(), says="invalid final-write lost write" * code)
+
+    def test_a_key_that_accepted_writes_must_accept_them_again(self):
+        for trait, code in (None, 0), ("read-only-group", 1):
+            self.build(trait)
+            self.simulate(code, self.plan(4, fault("kill", ["n1"], 3), workload={"name": "register", "keys": 8, "mix": {
+                "cas": 0}}, availability={"within": "10s"}), says=r"no write to key \d succeeded" * code)
+
+    def test_a_pass_names_a_storing_role_that_was_not_compared(self):
+        self.target(status="/status", roles={"voter": {"count": 2}, "replica": {"count": 1, "votes": False}})
+        self.simulate(0, self.plan(3), says="partial convergence.* role replica")
+
+    def test_a_fault_that_works_does_not_hide_a_group_that_does_not_exist(self):
+        self.target(**TOPOLOGIES["groups"])
+        kills = [{"kill": {"targets": ["leader@g9"], "at": f"{at}s", "duration": "100ms"}} for at in (0.5, 1, 1.5)]
+        self.simulate(2, self.plan(4, *kills, fault("kill", ["n3"], 2)), says="kill leader@g9 never took effect")
+
+    def test_a_panic_during_a_stop_is_a_crash(self):
+        for trait, code in ("fails-at-stop", 0), ("panics-at-stop", 1):
+            self.build(trait)
+            self.simulate(code, self.plan(3, fault("stop", ["n2"], 1)), says="exits/panic-closed/" * code)
+
+    def test_a_kill_reaches_a_daemon_without_an_environment(self):
+        self.target(command=["sh", "-c", 'env -i setsid -f "$@"; exec sleep 999', "sh", "${binary}", "${node}", "${ip}",
+                             "${first.ip}", "${data}"])
+        test = self.scenario(write(1), {"kill": {"nodes": "n1", "duration": "10ms"}}, write(2), READ)
+        for (trait, code), flags in zip([(None, 0), ("drops-writes", 1)] * 2, [[]] * 2 + [["--deterministic"]] * 2):
+            self.build(trait)
+            self.expect(code, "scenario", test, *flags)
+
+
+class Red(Findings):
+    def test_a_write_that_is_gone_for_good_is_not_called_a_stale_read(self):
+        self.build("forgets")
+        self.simulate(1, self.restart(), says="^(?!.*stale read).* Observed lost write: .* invalid read-back lost write")
+        self.build("sometimes-stale")
+        self.simulate(1, self.restart(), says="^(?!.*lost write).* Observed stale read: ")
+
+    def test_an_outage_quotes_the_server_and_no_other_check_denies_it(self):
+        self.build("leaderless")
+        self.simulate(1, self.scenario(write(1), POWER_FAILURE, {"await": {"leader": "L", "within": "2s"}}),
+                      says=r'n1: http-503 "HTTP.* 503.* skipped availability')
+        self.assertIn("electing", (self.root / "store/latest/exchanges.jsonl").read_text())
+
+    def test_recovery_allows_for_the_backoff_of_tcp_after_a_long_partition(self):
+        self.build("elects-in-12s")
+        for cut, code in ("100ms", 1), ("5s", 0):
+            steps = [write(1), {"cut": {"between": "n2", "and": "n1"}}, {"sleep": cut}, {"kill": "n1"}]
+            self.simulate(code, self.scenario(*steps, nodes=2, exploratory=True), says="unavailable liveness" * code)
+
+    def test_an_action_that_a_kill_interrupts_has_taken_effect(self):
+        steps = [write(1), {"action": {"as": "a", "nodes": "n1", "name": "slow"}}, {"sleep": "200ms"},
+                 {"kill": {"nodes": "n1", "duration": "10ms"}}, {"sleep": "1s"}, {"heal": "all"}]
+        for path, code in ("sleep", 0), ("missing", 2):
+            self.target(actions={"slow": {"do": [{"http": URL + path}]}})
+            self.simulate(code, self.scenario(*steps))
+
+    def test_a_long_stack_does_not_hide_the_line_of_a_failpoint(self):
+        self.build("crashes-at-failpoint", "dumps")
+        self.target(actions={"crash": {"do": [{"http": URL + "enable/beforeWrite"}], "exits": "failpoint beforeWrite",
+                                       "undo": [{"http": URL + "id"}]}})
+        self.simulate(0, self.plan(4, fault("action", ["n1"], 1, 0.5)))
+
+    def test_without_namespaces_udp_makes_an_outage_after_a_partition_inconclusive(self):
+        self.environment = {"ORDEAL_ISOLATION": "none"}
+        test = self.scenario(write(1), {"cut": {"between": "n2", "and": "n1"}}, POWER_FAILURE, nodes=2, exploratory=True)
+        for trait, code in (None, 1), ("uses-udp", 2):
+            self.build("leaderless", trait)
+            self.expect(code, "scenario", test, says="a node uses UDP" * (code == 2))
+
+    def test_without_namespaces_only_an_intercepted_call_blames_the_relay(self):
+        self.environment = {"ORDEAL_ISOLATION": "none"}
+        for call, code in ("epoll_wait", 1), ("bind", 255):
+            agent = sidecar(f"sleep 1; echo fatal: {call}: Interrupted system call >&2; exit 1", **{"on-exit": "fail"})
+            self.target(roles={"store": {"count": 1}, "agent": agent})
+            self.expect(code, "scenario", self.scenario(write(1), {"sleep": "2s"}))
+
+
+if __name__ == "__main__":
+    main()
