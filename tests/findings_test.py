@@ -16,6 +16,10 @@ class Findings(Project):
     def summary(self, name="campaign.json"):
         return max(self.root.glob(f"store/campaigns/night/*/{name}"), key=lambda file: file.stat().st_mtime).read_text()
 
+    def expect_report(self, code, test, says):
+        self.simulate(code, test)
+        self.expect(code, "report", "store/latest", says=says)
+
     def restart(self):
         return self.scenario(write(1), write(2), PATIENT_READ, POWER_FAILURE, {"sleep": "1s"}, PATIENT_READ,
                              exploratory=True)
@@ -134,7 +138,7 @@ class Green(Findings):
     def test_the_final_write_must_be_readable(self):
         for trait, code in (None, 0), ("drops-writes", 1):
             self.build(trait)
-            self.simulate(code, self.restart(), says="invalid final-write lost write" * code)
+            self.expect_report(code, self.restart(), says="invalid final-write lost write" * code)
 
     def test_a_key_that_accepted_writes_must_accept_them_again(self):
         for trait, code in (None, 0), ("read-only-group", 1):
@@ -168,21 +172,22 @@ class Green(Findings):
 class Red(Findings):
     def test_a_write_that_is_gone_for_good_is_not_called_a_stale_read(self):
         self.build("forgets")
-        self.simulate(1, self.restart(), says="^(?!.*stale read).* Observed lost write: .* invalid read-back lost write")
+        self.expect_report(1, self.restart(), says="^(?!.*stale read).* Observed lost write: .* invalid read-back lost write")
         self.build("sometimes-stale")
-        self.simulate(1, self.restart(), says="^(?!.*lost write).* Observed stale read: ")
+        self.expect_report(1, self.restart(), says="^(?!.*lost write).* Observed stale read: ")
 
     def test_an_outage_quotes_the_server_and_no_other_check_denies_it(self):
         self.build("leaderless")
-        self.simulate(1, self.scenario(write(1), POWER_FAILURE, {"await": {"leader": "L", "within": "2s"}}),
-                      says=r'n1: http-503 "HTTP.* 503.* skipped availability')
+        self.expect_report(1, self.scenario(write(1), POWER_FAILURE, {"await": {"leader": "L", "within": "2s"}}),
+                           says=r'n1: http-503 "HTTP.* 503.* skipped availability')
         self.assertIn("electing", (self.root / "store/latest/exchanges.jsonl").read_text())
 
     def test_recovery_allows_for_the_backoff_of_tcp_after_a_long_partition(self):
-        self.build("elects-in-12s")
+        self.build("elects-in-22s")
         for cut, code in ("100ms", 1), ("5s", 0):
-            steps = [write(1), {"cut": {"between": "n2", "and": "n1"}}, {"sleep": cut}, {"kill": "n1"}]
-            self.simulate(code, self.scenario(*steps, nodes=2, exploratory=True), says="unavailable liveness" * code)
+            steps = [write(1), {"cut": {"as": "c", "between": "n2", "and": "n1"}},
+                     write(2, at="n2", timeout="50ms", expect=["fail", "info"]), {"sleep": cut}, {"kill": "n1"}]
+            self.expect_report(code, self.scenario(*steps, nodes=2, exploratory=True), "unavailable liveness" * code)
 
     def test_an_action_that_a_kill_interrupts_has_taken_effect(self):
         steps = [write(1), {"action": {"as": "a", "nodes": "n1", "name": "slow"}}, {"sleep": "200ms"},
@@ -199,7 +204,7 @@ class Red(Findings):
 
     def test_without_namespaces_udp_makes_an_outage_after_a_partition_inconclusive(self):
         self.environment = {"ORDEAL_ISOLATION": "none"}
-        test = self.scenario(write(1), {"cut": {"between": "n2", "and": "n1"}}, POWER_FAILURE, nodes=2, exploratory=True)
+        test = self.scenario(write(1), {"cut": {"as": "c", "between": "n2", "and": "n1"}}, POWER_FAILURE, nodes=2, exploratory=True)
         for trait, code in (None, 1), ("uses-udp", 2):
             self.build("leaderless", trait)
             self.expect(code, "scenario", test, says="a node uses UDP" * (code == 2))

@@ -36,6 +36,7 @@ void name_lost_write(const RunStages& stages, Finding& finding) {
   if (!finding.witness || std::ranges::count(stages.read_back->lost_keys, finding.witness->key) == 0) return;
   boost::replace_first(finding.summary, "stale read", "lost write");
   boost::replace_first(finding.witness->explanation, "Stale read", "Lost write");
+  boost::replace_first(finding.witness->explanation, "The stale read", "The read");
 }
 
 }  // namespace

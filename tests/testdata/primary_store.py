@@ -90,8 +90,8 @@ class Node:
                 self.mapping = __import__("mmap").mmap(file.fileno(), 0)
         if "elects-slowly" in TRAITS and self.has_restarted:
             self.leads_from = time.monotonic() + 4
-        if "elects-in-12s" in TRAITS and self.has_restarted:
-            self.leads_from = time.monotonic() + 12
+        if "elects-in-22s" in TRAITS and self.has_restarted:
+            self.leads_from = time.monotonic() + 22
         if "aborts" in TRAITS and self.has_restarted:
             os.abort()
         if "panics-at-restart" in TRAITS and self.has_restarted:

@@ -489,7 +489,7 @@ std::vector<UntestedPart> CampaignIndex::untested(std::int64_t campaign) {
       .prepare(
           "SELECT part, build, sum(outcome = ?3), why, max(number) FROM ("
           "SELECT 'of ' || plan AS part, build, number, outcome, why FROM run WHERE campaign = ?1 UNION "
-          "SELECT 'with ' || substr(what, 1, instr(what || ' ', ' ')) || 'faults', build, number, outcome, why "
+          "SELECT 'with ' || substr(what, 1, instr(what || ' ', ' ') - 1) || ' faults', build, number, outcome, why "
           "FROM run JOIN coverage ON coverage.run = run.id WHERE campaign = ?1 AND kind = ?2) "
           "GROUP BY part, build HAVING sum(outcome < ?3) = 0 AND sum(outcome = ?3) >= ?4",
           campaign, Covered::faults, RunStatus::inconclusive, fair_number)

@@ -46,8 +46,10 @@ std::vector<std::string> tail(const std::filesystem::path& path, std::uint64_t b
   }
   if (lines.size() <= at_most) return lines;
   const std::size_t last = lines.size() - at_most;
-  const auto first =
-      lines.begin() + static_cast<std::ptrdiff_t>(std::min(last, line_that_says_why(lines).value_or(last)));
+  auto first = lines.begin() + static_cast<std::ptrdiff_t>(std::min(last, line_that_says_why(lines).value_or(last)));
+  // Go prints a second panic indented, below the first.
+  if (first != lines.begin() && first->find("panic: ") != std::string::npos && first[-1].starts_with("panic: "))
+    --first;
   return {first, first + static_cast<std::ptrdiff_t>(at_most)};
 }
 
