@@ -1,10 +1,10 @@
 // Groups the failed runs of a campaign, so that one bug is reported once. Pure; any thread.
 //
-//   run  symptom               faults            experiments        group
-//   1    linearizable/stale    partition, kill   needs partition    inconsistency, needs partition
-//   2    counter/lost          partition                            inconsistency, needs partition
-//   3    linearizable/stale    kill                                 linearizable/stale
-//   4    crash/index-failed    partition                            crash/index-failed
+//   run  symptom                  faults            experiments       group
+//   1    linearizable/stale-read  partition, kill   needs partition   inconsistency, needs partition
+//   2    counter/lost             partition                           inconsistency, needs partition
+//   3    linearizable/stale-read  kill                                linearizable/stale-read
+//   4    crash/index-failed       partition                           crash/index-failed
 //
 // A run with several failures is in several groups, but its new inconsistencies share one, since they usually have one
 // cause. Known failures are grouped by fingerprint alone, so that a known failure never absorbs a new one.
