@@ -18,7 +18,7 @@ harness_library(record
     directory/archive.cc directory/compact_directory.cc directory/exchanges_file.cc directory/injected_schedule.cc
     directory/recorded_run.cc directory/run_directory.cc directory/points_file.cc directory/simulation_file.cc directory/sparse_file.cc
     directory/store_files.cc directory/test.cc directory/test_files.cc
-    events/command_event.cc events/crash_report.cc events/failure_window.cc events/fault_event.cc events/fault_spans.cc
+    events/crash_report.cc events/failure_window.cc events/fault_event.cc events/fault_spans.cc
     events/history_digest.cc events/inferred_leader.cc events/machine_strain.cc events/operation_window.cc
     events/operations.cc events/reason_for_end.cc events/recorded_losses.cc events/run_events.cc
     events/snapshots_seen.cc events/time_slices.cc

@@ -20,6 +20,13 @@
 #include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
+
+BOOST_DESCRIBE_STRUCT(AvoidedFeature, (), (feature, build, runs, reason))
+BOOST_DESCRIBE_STRUCT(CampaignCoveragePoint, (), (name, times, runs, under, why_never))
+BOOST_DESCRIBE_STRUCT(PlanTally, (), (plan, build, failed, passed, inconclusive))
+BOOST_DESCRIBE_STRUCT(TrendRow, (),
+                      (night, build, runs, failed, silent, ok_per_second, longest_stall_s, first_verdict_s))
+
 namespace {
 
 namespace json = boost::json;
@@ -116,35 +123,10 @@ json::value json_of(const RunRow& run) {
           {"shrunk_to", valid_utf8(run.shrunk_to)}};
 }
 
-json::array json_of(const std::vector<AvoidedFeature>& avoided) {
-  json::array all;
-  for (const AvoidedFeature& one : avoided) {
-    all.push_back({{"feature", valid_utf8(one.feature)},
-                   {"build", valid_utf8(one.build)},
-                   {"runs", one.runs},
-                   {"reason", valid_utf8(one.reason)}});
-  }
-  return all;
-}
-
 json::array json_of(const std::vector<CoverageRow>& rows, const char* counted) {
   json::array all;
   for (const CoverageRow& row : rows) {
     all.push_back({{"name", valid_utf8(row.what)}, {"times", row.times}, {counted, row.with_effect}});
-  }
-  return all;
-}
-
-json::array json_of(const std::vector<CampaignCoveragePoint>& situations) {
-  json::array all;
-  for (const CampaignCoveragePoint& one : situations) {
-    json::object under;
-    for (const auto& [fault, times] : one.under) under[valid_utf8(fault)] = times;
-    all.push_back({{"name", valid_utf8(one.name)},
-                   {"times", one.times},
-                   {"runs", one.runs},
-                   {"under", std::move(under)},
-                   {"why_never", one.why_never}});
   }
   return all;
 }
@@ -304,7 +286,7 @@ std::string to_junit(const CampaignSummary& night) {
 
 std::string to_json(const CampaignSummary& night) {
   const CampaignOutcome outcome = outcome_of(night);
-  json::array problems, failures, trend, silent, harness_failures;
+  json::array problems, failures, silent, harness_failures;
   for (const Problem& problem : outcome.problems) {
     problems.push_back({{"kind", std::string(problem_name(problem.kind))}, {"text", valid_utf8(problem.text)}});
   }
@@ -324,34 +306,17 @@ std::string to_json(const CampaignSummary& night) {
                         {"runs", std::move(runs)}});
   }
   for (const RunRow& run : night.silent_runs) silent.push_back(json_of(run));
-  for (const TrendRow& row : night.trend) {
-    trend.push_back({{"night", row.night},
-                     {"build", valid_utf8(row.build)},
-                     {"runs", row.runs},
-                     {"failed", row.failed},
-                     {"silent", row.silent},
-                     {"ok_per_second", row.ok_per_second},
-                     {"longest_stall_s", row.longest_stall_s},
-                     {"first_verdict_s", row.first_verdict_s}});
-  }
-  json::array plans, workloads, sweeps;
+  json::array sweeps;
   for (const SweepPage& page : night.sweeps)
     sweeps.push_back({{"headline", valid_utf8(page.headline)}, {"page", valid_utf8(page.file)}});
-  for (const PlanTally& row : night.plans) {
-    plans.push_back({{"plan", valid_utf8(row.plan)},
-                     {"build", valid_utf8(row.build)},
-                     {"failed", row.failed},
-                     {"passed", row.passed},
-                     {"inconclusive", row.inconclusive}});
-  }
-  for (const std::string& name : night.workloads) workloads.emplace_back(name);
+  const JsonWriter encode;
   const json::value all{{"campaign", valid_utf8(night.campaign.name)},
                         {"outcome", std::string(outcome_name(outcome.code))},
                         {"exit_code", static_cast<int>(outcome.code)},
                         {"headline", headline(night)},
-                        {"never_worked", json::value_from(never_worked(night))},
-                        {"missing", json::value_from(night.missing)},
-                        {"never_run", JsonWriter()(night.never_run)},
+                        {"never_worked", encode(never_worked(night))},
+                        {"missing", encode(night.missing)},
+                        {"never_run", encode(night.never_run)},
                         {"needs_more_time", needs_more_time(night)},
                         {"problems", std::move(problems)},
                         {"started", night.campaign.started},
@@ -362,19 +327,19 @@ std::string to_json(const CampaignSummary& night) {
                         {"silent", night.silent},
                         {"load_s", night.load_s},
                         {"failures", std::move(failures)},
-                        {"plans", std::move(plans)},
+                        {"plans", encode(night.plans)},
                         {"sweeps", std::move(sweeps)},
-                        {"avoided", json_of(night.avoided)},
+                        {"avoided", encode(night.avoided)},
                         {"silent_runs", std::move(silent)},
                         {"harness_failures", std::move(harness_failures)},
-                        {"workloads", std::move(workloads)},
+                        {"workloads", encode(night.workloads)},
                         {"faults", json_of(night.faults, "with_effect")},
                         {"operations", json_of(night.operations, "ok")},
                         {"behaviors", json_of(night.curves)},
                         {"code_coverage", json_of(night.code_coverage)},
-                        {"situations", json_of(night.situations)},
+                        {"situations", encode(night.situations)},
                         {"situations_a_minute", night.situations_a_minute},
-                        {"trend", std::move(trend)}};
+                        {"trend", encode(night.trend)}};
   return json::serialize(all) + "\n";
 }
 

@@ -1,16 +1,33 @@
 #include "harness/record/events/run_events.h"
 
-#include <array>
-#include <type_traits>
 #include <utility>
 
 #include "checker/status/status_check.h"
+#include "harness/record/events/command_event.h"
 #include "harness/record/events/operations.h"
 #include "harness/record/results/results_fields.h"
 #include "harness/spec/schema/units.h"
 
+namespace ordeal::nemesis {
+BOOST_DESCRIBE_ENUM(OutsideFile::Use, written, left_over, read_back)
+BOOST_DESCRIBE_STRUCT(OutsideFile, (), (node, path, use, age))
+}  // namespace ordeal::nemesis
+
 namespace ordeal::harness {
 
+BOOST_DESCRIBE_ENUM(StepResult, passed, failed, skipped)
+BOOST_DESCRIBE_ENUM(MemberProgress::State, converged, behind, unresponsive, unobservable)
+BOOST_DESCRIBE_ENUM(CommandEvent::State, declared, started, exited, stopped, timed_out, not_started)
+BOOST_DESCRIBE_ENUM(CommandKind, first, singleton_driver, serial_driver, parallel_driver, anytime, eventually, finally)
+template <>
+inline constexpr bool keeps_underscores<CommandKind> = true;
+
+BOOST_DESCRIBE_STRUCT(RunBegan, (), (started, command, build, zero_unix, firewall, missing))
+BOOST_DESCRIBE_STRUCT(ExecutedStep, (), (line, text, result, verdict, detail, expected, outage, lagging))
+BOOST_DESCRIBE_STRUCT(CommandEvent, (), (name, kind, state, number, status, last_lines, monotonic))
+BOOST_DESCRIBE_STRUCT(MemberProgress, (), (node, state, detail, has_other_value))
+BOOST_DESCRIBE_STRUCT(NodeRecovery, (), (node, attempts, last_error, excused, ended, last_failure))
+BOOST_DESCRIBE_STRUCT(Strain, (), (wait, late, queued, sync))
 BOOST_DESCRIBE_STRUCT(RunIntent, (),
                       (fault_kinds, has_load, is_directed, checks_steps, min_operations, has_final_write))
 BOOST_DESCRIBE_STRUCT(FinalWrites, (), (accepted, failure, excuse, not_checked, is_loss))
@@ -21,7 +38,6 @@ namespace {
 
 using checker::Event;
 using checker::EventType;
-using checker::List;
 using checker::Map;
 using checker::Value;
 
@@ -29,70 +45,26 @@ bool is(const Event& event, std::string_view f) {
   return event.process == checker::nemesis_process && event.f == f;
 }
 
-std::chrono::nanoseconds duration_at(const Value& map, const std::string& field) {
-  return std::chrono::nanoseconds(map.field_or<std::int64_t>(field));
-}
-
-Value field_value(const std::string& text) {
-  return text;
-}
-Value field_value(bool flag) {
-  return flag;
-}
-Value field_value(std::uint64_t number) {
-  return static_cast<std::int64_t>(number);
-}
-Value field_value(const std::vector<std::string>& lines) {
-  return List(lines.begin(), lines.end());
-}
-
-template <typename T>
-void read(const Value& map, const char* name, T& into) {
-  into = map.field_or<T>(name);
-}
-void read(const Value& map, const char* name, std::uint64_t& into) {
-  into = static_cast<std::uint64_t>(map.field_or<std::int64_t>(name));
-}
-void read(const Value& map, const char* name, std::vector<std::string>& into) {
-  into = strings_in(map.find(name));
-}
-
-// Uses the field names of results.json. Times are left out, since the event has one.
-template <typename T>
-Map map_of(const T& noted) {
-  Map map;
-  for_each_field<T>([&](const char* name, auto member) {
-    if constexpr (!std::is_same_v<decltype(member), std::chrono::nanoseconds T::*>) {
-      map.emplace_back(name, field_value(noted.*member));
-    }
-  });
+// Appends the fields to `map`, except for `time`, since the event has one.
+Map map_of(const auto& fields, Map map = {}) {
+  Value value;
+  JsonReader(JsonWriter{.keeps_bytes = true}(fields), "", {}).read(value);
+  for (const auto& field : *value.get_if<Map>()) {
+    if (field.first != "time_ns") map.push_back(field);
+  }
   return map;
 }
+
+// nullopt: the event is not an `f`.
 template <typename T>
-T fields_in(const Value& map, std::chrono::nanoseconds time) {
-  T into;
-  for_each_field<T>([&](const char* name, auto member) {
-    if constexpr (std::is_same_v<decltype(member), std::chrono::nanoseconds T::*>) {
-      into.*member = time;
-    } else if (map.find(name) != nullptr) {
-      read(map, name, into.*member);
-    }
-  });
-  return into;
-}
-
-constexpr std::array<std::string_view, 3> words_of_results{"passed", "failed", "skipped"};     // indexed by StepResult
-constexpr std::array<std::string_view, 3> words_of_uses{"written", "left-over", "read-back"};  // by OutsideFile::Use
-
-constexpr std::array<std::string_view, 4> member_states{"converged", "behind", "unresponsive", "unobservable"};
-
-// An unknown word must not look like a success.
-checker::Verdict verdict_named(const std::string& name) {
-  using checker::Verdict;
-  for (const Verdict verdict : {Verdict::valid, Verdict::not_exercised, Verdict::unavailable, Verdict::invalid}) {
-    if (checker::to_string(verdict) == name) return verdict;
-  }
-  return Verdict::unknown;
+std::optional<T> fields_of(const Event& event, const std::string& f) {
+  if (!is(event, f)) return std::nullopt;
+  T fields{};
+  JsonReader(JsonWriter{.keeps_bytes = true}(event.value), f + " event " + std::to_string(event.index),
+             {"history", "restore the original file"})
+      .read(fields);
+  if constexpr (requires { fields.time; }) fields.time = event.time;
+  return fields;
 }
 
 }  // namespace
@@ -111,20 +83,12 @@ Event stage_event(std::string_view name) {
 
 Event run_began_event(const RunBegan& began) {
   // The seed is written as text, since JSON readers of other languages lose the low bits of a 64-bit number.
-  return harness_event("stage", {{"name", std::string(stage::run_began)},
-                                 {"seed", std::to_string(began.seed)},
-                                 {"started", began.started},
-                                 {"command", began.command},
-                                 {"build", map_of(began.build)},
-                                 {"zero_unix_ns", std::int64_t{began.zero_unix.count()}},
-                                 {"firewall", began.firewall},
-                                 {"missing", field_value(began.missing)}});
+  return harness_event("stage",
+                       map_of(began, {{"name", std::string(stage::run_began)}, {"seed", std::to_string(began.seed)}}));
 }
 
 Event violation_event(const SeenViolation& seen) {
-  Map value = map_of(seen);
-  value.insert(value.begin(), {"name", std::string(stage::violation)});
-  return harness_event("stage", std::move(value));
+  return harness_event("stage", map_of(seen, {{"name", std::string(stage::violation)}}));
 }
 
 Event frozen_event(const FrozenNode& node) {
@@ -136,12 +100,7 @@ Event exit_event(const NodeExit& exit) {
 }
 
 Event outside_file_event(const nemesis::OutsideFile& file) {
-  return harness_event("outside-file",
-                       {{"node", file.node},
-                        {"path", file.path},
-                        {"use", std::string(words_of_uses.at(static_cast<std::size_t>(file.use)))},
-                        {"age_ns", std::int64_t{file.age.count()}}},
-                       file.node);
+  return harness_event("outside-file", map_of(file), file.node);
 }
 
 Event emptied_event(const std::string& node) {
@@ -149,38 +108,21 @@ Event emptied_event(const std::string& node) {
 }
 
 Event recovery_event(const NodeRecovery& recovery) {
-  Map value{{"node", recovery.node}, {"recovered", recovery.after.has_value()}};
+  Map value = map_of(recovery, {{"recovered", recovery.after.has_value()}});
   if (recovery.after) value.emplace_back("after_ns", std::int64_t{recovery.after->count()});
-  value.emplace_back("attempts", static_cast<std::int64_t>(recovery.attempts));
-  value.emplace_back("last_error", recovery.last_error);
-  if (!recovery.excused.empty()) value.emplace_back("excused", recovery.excused);
-  if (recovery.ended) value.emplace_back("ended", true);
-  if (recovery.last_failure > 0) value.emplace_back("last_failure", static_cast<std::int64_t>(recovery.last_failure));
   return harness_event("recovery", std::move(value), recovery.node);
 }
 
 Event step_event(const ExecutedStep& step) {
-  Map fields{{"line", step.line},
-             {"text", step.text},
-             {"result", std::string(words_of_results[static_cast<std::size_t>(step.result)])},
-             {"verdict", checker::to_string(step.verdict)},
-             {"detail", step.detail},
-             {"expected", step.expected}};
-  if (!step.outage.empty()) fields.emplace_back("outage", step.outage);
-  if (!step.lagging.empty()) fields.emplace_back("lagging", step.lagging);
-  return harness_event("step", std::move(fields));
+  return harness_event("step", map_of(step));
 }
 
 Event machine_event(const Strain& strain) {
   const bool too_much = is_too_much(strain);
-  return harness_event("machine", {{"id", 0},
-                                   {"fault", "an overloaded machine"},
-                                   {"affects", too_much ? Map{{"everything", true}} : Map()},
-                                   {"overloaded", too_much},
-                                   {"wait_ns", std::int64_t{strain.wait.count()}},
-                                   {"late_ns", std::int64_t{strain.late.count()}},
-                                   {"queued_ns", std::int64_t{strain.queued.count()}},
-                                   {"sync_ns", std::int64_t{strain.sync.count()}}});
+  return harness_event("machine", map_of(strain, {{"id", 0},
+                                                  {"fault", "an overloaded machine"},
+                                                  {"affects", too_much ? Map{{"everything", true}} : Map()},
+                                                  {"overloaded", too_much}}));
 }
 
 Event to_event(const RunIntent& intent) {
@@ -192,36 +134,35 @@ Event to_event(const ReadBack& reads) {
 }
 
 Event to_event(const MemberProgress& member) {
-  const std::string state(member_states.at(static_cast<std::size_t>(member.state)));
-  Map fields{{"node", member.node}, {"state", state}, {"detail", member.detail}};
-  if (member.has_other_value) fields.emplace_back("has_other_value", true);
-  return harness_event("convergence", std::move(fields), member.node);
+  return harness_event("convergence", map_of(member), member.node);
 }
 
 Event to_event(const FinalWrites& writes) {
   return harness_event("final-write", map_of(writes));
 }
 
+Event to_event(const CommandEvent& command) {
+  return harness_event("command", map_of(command));
+}
+
+std::optional<CommandEvent> command_of(const Event& event) {
+  return fields_of<CommandEvent>(event, "command");
+}
+
 std::optional<FinalWrites> final_writes_of(const Event& event) {
-  return is(event, "final-write") ? std::optional(fields_in<FinalWrites>(event.value, event.time)) : std::nullopt;
+  return fields_of<FinalWrites>(event, "final-write");
 }
 
 std::optional<RunIntent> intent_of(const Event& event) {
-  return is(event, "intent") ? std::optional(fields_in<RunIntent>(event.value, event.time)) : std::nullopt;
+  return fields_of<RunIntent>(event, "intent");
 }
 
 std::optional<ReadBack> read_back_of(const Event& event) {
-  return is(event, "read-back") ? std::optional(fields_in<ReadBack>(event.value, event.time)) : std::nullopt;
+  return fields_of<ReadBack>(event, "read-back");
 }
 
 std::optional<MemberProgress> member_progress_of(const Event& event) {
-  if (!is(event, "convergence")) return std::nullopt;
-  MemberProgress member{event.value.text_at("node"), MemberProgress::State::unresponsive, event.value.text_at("detail"),
-                        event.value.field_or("has_other_value", false)};
-  for (std::size_t i = 0; i < member_states.size(); ++i) {
-    if (event.value.text_at("state") == member_states[i]) member.state = static_cast<MemberProgress::State>(i);
-  }
-  return member;
+  return fields_of<MemberProgress>(event, "convergence");
 }
 
 std::optional<std::string> stage_of(const Event& event) {
@@ -231,55 +172,29 @@ std::optional<std::string> stage_of(const Event& event) {
 
 std::optional<RunBegan> run_began_of(const Event& event) {
   if (stage_of(event) != std::string(stage::run_began)) return std::nullopt;
-  RunBegan began;
-  began.seed = parse_decimal<std::uint64_t>(event.value.text_at("seed")).value_or(0);
-  began.started = event.value.text_at("started");
-  began.command = event.value.text_at("command");
-  if (const Value* build = event.value.find("build")) began.build = fields_in<Build>(*build, event.time);
-  began.zero_unix = duration_at(event.value, "zero_unix_ns");
-  began.firewall = event.value.text_at("firewall");
-  began.missing = strings_in(event.value.find("missing"));
+  std::optional<RunBegan> began = fields_of<RunBegan>(event, "stage");
+  began->seed = parse_decimal<std::uint64_t>(event.value.text_at("seed")).value_or(0);
   return began;
 }
 
-std::optional<NodeExit> exit_of(const Event& event) {
-  return is(event, "exit") ? std::optional(fields_in<NodeExit>(event.value, event.time)) : std::nullopt;
+std::optional<SeenViolation> violation_of(const Event& event) {
+  return stage_of(event) == stage::violation ? fields_of<SeenViolation>(event, "stage") : std::nullopt;
 }
 
-std::optional<SeenViolation> violation_of(const Event& event) {
-  return stage_of(event) == stage::violation ? std::optional(fields_in<SeenViolation>(event.value, event.time))
-                                             : std::nullopt;
+std::optional<NodeExit> exit_of(const Event& event) {
+  return fields_of<NodeExit>(event, "exit");
 }
 
 std::optional<FrozenNode> frozen_of(const Event& event) {
-  return is(event, "frozen") ? std::optional(fields_in<FrozenNode>(event.value, event.time)) : std::nullopt;
+  return fields_of<FrozenNode>(event, "frozen");
 }
 
 std::optional<ExecutedStep> step_of(const Event& event) {
-  if (!is(event, "step")) return std::nullopt;
-  ExecutedStep step{.line = static_cast<int>(event.value.field_or<std::int64_t>("line")),
-                    .text = event.value.text_at("text"),
-                    .result = StepResult::failed,
-                    .verdict = verdict_named(event.value.text_at("verdict")),
-                    .detail = event.value.text_at("detail"),
-                    .expected = event.value.text_at("expected"),
-                    .outage = event.value.text_at("outage"),
-                    .lagging = event.value.text_at("lagging")};
-  for (std::size_t i = 0; i < words_of_results.size(); ++i) {
-    if (event.value.text_at("result") == words_of_results[i]) step.result = static_cast<StepResult>(i);
-  }
-  return step;
+  return fields_of<ExecutedStep>(event, "step");
 }
 
 std::optional<nemesis::OutsideFile> outside_file_of(const Event& event) {
-  if (!is(event, "outside-file")) return std::nullopt;
-  nemesis::OutsideFile file{.node = event.value.text_at("node"),
-                            .path = event.value.text_at("path"),
-                            .age = duration_at(event.value, "age_ns")};
-  for (std::size_t i = 0; i < words_of_uses.size(); ++i) {
-    if (event.value.text_at("use") == words_of_uses[i]) file.use = static_cast<nemesis::OutsideFile::Use>(i);
-  }
-  return file;
+  return fields_of<nemesis::OutsideFile>(event, "outside-file");
 }
 
 std::optional<DamagedFiles> damaged_files_of(const Event& event) {
@@ -297,24 +212,14 @@ std::optional<DamagedFiles> damaged_files_of(const Event& event) {
 }
 
 std::optional<NodeRecovery> recovery_of(const Event& event) {
-  if (!is(event, "recovery")) return std::nullopt;
-  NodeRecovery recovery;
-  recovery.node = event.value.text_at("node");
-  if (event.value.field_or<bool>("recovered")) recovery.after = duration_at(event.value, "after_ns");
-  recovery.attempts = static_cast<std::uint64_t>(event.value.field_or<std::int64_t>("attempts"));
-  recovery.last_error = event.value.text_at("last_error");
-  recovery.excused = event.value.text_at("excused");
-  recovery.ended = event.value.field_or<bool>("ended");
-  recovery.last_failure = static_cast<std::uint64_t>(event.value.field_or<std::int64_t>("last_failure"));
+  std::optional<NodeRecovery> recovery = fields_of<NodeRecovery>(event, "recovery");
+  if (recovery && event.value.field_or<bool>("recovered"))
+    recovery->after = std::chrono::nanoseconds(event.value.field_or<std::int64_t>("after_ns"));
   return recovery;
 }
 
 std::optional<Strain> strain_of(const Event& event) {
-  if (!is(event, "machine")) return std::nullopt;
-  return Strain{.wait = duration_at(event.value, "wait_ns"),
-                .late = duration_at(event.value, "late_ns"),
-                .queued = duration_at(event.value, "queued_ns"),
-                .sync = duration_at(event.value, "sync_ns")};
+  return fields_of<Strain>(event, "machine");
 }
 
 }  // namespace ordeal::harness

@@ -114,8 +114,8 @@ void JsonReader::read(Value& into) const {
     into = checker::Nil{};
   } else if (value_.is_bool()) {
     into = value_.get_bool();
-  } else if (value_.is_int64()) {
-    into = value_.get_int64();
+  } else if (value_.is_int64() || (value_.is_uint64() && std::in_range<std::int64_t>(value_.get_uint64()))) {
+    into = value_.to_number<std::int64_t>();
   } else if (value_.is_double()) {
     into = value_.get_double();
   } else if (value_.is_string()) {

@@ -5,10 +5,11 @@
 // a missing enumerator, such as a verdict, is an error: there a default would be a false statement.
 //
 // A field has the name of its member, plus "_ns" for a duration. Released names must not change, so a renamed member
-// needs an entry in stored_name().
+// needs an entry in stored_name(). An enumerator is stored as its name, with hyphens unless it `keeps_underscores`.
 
 #pragma once
 
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/describe.hpp>
 #include <boost/json/value.hpp>
 #include <boost/mp11/algorithm.hpp>
@@ -27,6 +28,8 @@
 namespace ordeal::harness {
 
 std::string stored_name(const std::string& member, bool is_duration);
+template <typename Enum>
+inline constexpr bool keeps_underscores = false;
 
 // Calls field("name", &T::member) for each field.
 template <typename T>
@@ -76,7 +79,8 @@ class JsonReader {
   template <typename T>
   void read(T& into) const {
     if constexpr (std::is_enum_v<T>) {
-      if (!boost::describe::enum_from_string(text().c_str(), into)) reject("unknown value `" + text() + "`");
+      const std::string name = boost::replace_all_copy(text(), "-", "_");
+      if (!boost::describe::enum_from_string(name.c_str(), into)) reject("unknown value `" + text() + "`");
     } else {
       for_each_field<T>([&](const char* name, auto member) { read_field(name, into.*member); });
     }
@@ -131,7 +135,8 @@ struct JsonWriter {
   template <typename T>
     requires boost::describe::has_describe_enumerators<T>::value
   boost::json::value operator()(T enumerator) const {
-    return boost::json::value(boost::describe::enum_to_string(enumerator, ""));
+    const std::string name = boost::describe::enum_to_string(enumerator, "");
+    return (*this)(keeps_underscores<T> ? name : boost::replace_all_copy(name, "_", "-"));
   }
   template <typename T>
     requires boost::describe::has_describe_members<T>::value

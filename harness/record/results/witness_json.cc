@@ -5,6 +5,7 @@
 #include <boost/json/parse.hpp>
 
 #include "checker/formats/json/json_lines.h"
+#include "harness/record/results/results_fields.h"
 #include "harness/text/escape.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
@@ -14,27 +15,17 @@ namespace {
 
 namespace json = boost::json;
 
-json::value text(const std::string& words) {
-  return json::value(valid_utf8(words));
-}
-
-json::value key_value(const std::optional<std::string>& key) {
-  return key.has_value() ? text(*key) : json::value(nullptr);
-}
+constexpr JsonWriter encode;
 
 json::value event_value(const checker::Event& event) {
   return json::parse(valid_utf8(checker::write_json_line(event)));
 }
 
-json::array indices(const std::vector<std::uint64_t>& events) {
-  return json::array(events.begin(), events.end());
-}
-
 json::value blocks_value(const std::optional<checker::Contradiction>& blocks) {
   if (!blocks.has_value()) return nullptr;
-  return json::object{{"values", {text(blocks->one), text(blocks->other)}},
-                      {"operations", indices(blocks->operations)},
-                      {"sentence", text(blocks->sentence)}};
+  return json::object{{"values", {encode(blocks->one), encode(blocks->other)}},
+                      {"operations", encode(blocks->operations)},
+                      {"sentence", encode(blocks->sentence)}};
 }
 
 constexpr std::size_t most_objects_in_text = 200;
@@ -42,37 +33,32 @@ constexpr std::size_t most_objects_in_text = 200;
 }  // namespace
 
 json::object witness_json(const checker::Witness& witness) {
-  json::array states, operations, cycle;
-  for (const std::string& reason : witness.cycle) cycle.push_back(text(reason));
-  for (const checker::LastState& state : witness.states) {
-    states.push_back(
-        json::object{{"state", text(state.state)}, {"pending", text(state.pending)}, {"why_not", text(state.why_not)}});
-  }
+  json::array operations;
   for (const checker::Event& event : witness.operations) operations.push_back(event_value(event));
   return {
-      {"key", key_value(witness.key)},
+      {"key", encode(witness.key)},
       {"culprit", witness.completion.index},
       {"prefix", json::object{{"last_event", witness.completion.index}, {"operations", witness.prefix_operations}}},
       {"operation", json::object{{"call", event_value(witness.call)}, {"completion", event_value(witness.completion)}}},
-      {"explanation", text(witness.explanation)},
-      {"last_configurations", std::move(states)},
+      {"explanation", encode(witness.explanation)},
+      {"last_configurations", encode(witness.states)},
       {"operations", std::move(operations)},
       {"operations_in_all", witness.operations_in_all},
-      {"begins", text(witness.begins)},
-      {"order", indices(witness.order)},
+      {"begins", encode(witness.begins)},
+      {"order", encode(witness.order)},
       {"blocks", blocks_value(witness.blocks)},
-      {"transactions", indices(witness.transactions)},
-      {"cycle", std::move(cycle)},
-      {"confirmed", witness.confirmed.has_value() ? json::value(*witness.confirmed) : json::value(nullptr)}};
+      {"transactions", encode(witness.transactions)},
+      {"cycle", encode(witness.cycle)},
+      {"confirmed", encode(witness.confirmed)}};
 }
 
 json::array orders_json(const std::vector<checker::ObjectOrder>& orders) {
   json::array array;
   for (const checker::ObjectOrder& order : orders) {
-    array.push_back(json::object{{"key", key_value(order.key)},
+    array.push_back(json::object{{"key", encode(order.key)},
                                  {"operations", order.operations},
                                  {"verified", order.verified},
-                                 {"order", indices(order.calls)}});
+                                 {"order", encode(order.calls)}});
   }
   return array;
 }

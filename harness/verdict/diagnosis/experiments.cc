@@ -11,6 +11,8 @@ namespace ordeal::harness {
 
 BOOST_DESCRIBE_ENUM(Factor, any_fault, fault_kind, fault, unsynced_loss, torn_writes, restart, follower_reads,
                     read_modes, knob, large_values)
+template <>
+inline constexpr bool keeps_underscores<Factor> = true;
 BOOST_DESCRIBE_STRUCT(Experiment, (), (factor, subject, description, step, with, without))
 BOOST_DESCRIBE_STRUCT(Experiments, (), (script, baseline, all, is_complete))
 
