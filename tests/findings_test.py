@@ -172,7 +172,8 @@ class Green(Findings):
 class Red(Findings):
     def test_a_write_that_is_gone_for_good_is_not_called_a_stale_read(self):
         self.build("forgets")
-        self.expect_report(1, self.restart(), says="^(?!.*stale read).* Observed lost write: .* invalid read-back lost write")
+        self.expect_report(1, self.restart(),
+                           says="^(?!.*stale read).* Observed lost write: .* invalid read-back lost write")
         self.build("sometimes-stale")
         self.expect_report(1, self.restart(), says="^(?!.*lost write).* Observed stale read: ")
 
@@ -204,7 +205,8 @@ class Red(Findings):
 
     def test_without_namespaces_udp_makes_an_outage_after_a_partition_inconclusive(self):
         self.environment = {"ORDEAL_ISOLATION": "none"}
-        test = self.scenario(write(1), {"cut": {"as": "c", "between": "n2", "and": "n1"}}, POWER_FAILURE, nodes=2, exploratory=True)
+        test = self.scenario(write(1), {"cut": {"as": "c", "between": "n2", "and": "n1"}}, POWER_FAILURE,
+                             nodes=2, exploratory=True)
         for trait, code in (None, 1), ("uses-udp", 2):
             self.build("leaderless", trait)
             self.expect(code, "scenario", test, says="a node uses UDP" * (code == 2))

@@ -187,7 +187,8 @@ class Store(Project):
         self.build("rejects-clients")
         self.target(calibration=None, test={"driver": shell(UNTIL_STOP), "verifier": ["true"]})
         self.expect(0, "targets", "check", "./target.yaml", "--without-faults")
-        self.expect(0, *self.campaign("storm", "random", "theme", self.plan(1, PAUSE)))
+        self.expect(2, *self.campaign("storm", "random", "theme", self.plan(1, PAUSE)),  # nor do the nodes send packets
+                    says="no packets were sent.* no new failure; 1 run passed")
         self.simulate(2, self.scenario(write(1)), says="defines `test`")
 
     def test_a_history_gets_a_witness_on_the_clock_of_the_run(self):

@@ -60,7 +60,7 @@ class StoredFiles(Project):
                 ("results.json", "firewall", ["errors", "operations", "faults", "under", "other_fingerprints"],
                  report, "lost write"),
                 ("experiments.json", "is_complete", [], ("check", "run"), "Experiment: "),
-                ("causality.json", "divergence", [], ("check", "run"), "became inevitable")]:
+                ("causality.json", "divergence", [], ("check", "run"), "exactly repeatable: ")]:
             for _ in self.variants(run / name, field, maps):
                 self.expect(1, *command, says=says)
         (run / "test.json").write_text('{"policy": {"min_operations": "many"}}')

@@ -111,9 +111,9 @@ struct AvailabilityCheck::State {
     const std::string faults = outage.faults.empty()
                                    ? "no fault stopped a node or cut a link between nodes during the outage"
                                    : fmt::format("faults active during the outage: {}", fmt::join(outage.faults, ", "));
-    return backlog.qualify(
-        {"availability", Verdict::unavailable, outage.sentence, {faults, "last error: " + outage.last_error}},
-        outage.from, outage.to);
+    Finding finding{"availability", Verdict::unavailable, outage.sentence, {faults}};
+    if (!outage.last_error.empty()) finding.details.push_back("last error: " + outage.last_error);
+    return backlog.qualify(std::move(finding), outage.from, outage.to);
   }
 
   Finding finding_of(const KeyOutage& outage) const {

@@ -73,7 +73,7 @@ void WriteWaits::observe(const Event& write) {
   } else if (is_healthy(write.node)) {
     ++now_.failed;
     last_failure_ = now_.wanted;
-    last_error_ = fmt::format("{} (event {})", write.error, write.index);
+    if (!write.error.empty()) last_error_ = fmt::format("{} (event {})", write.error, write.index);
   } else if (failures_since(wait_.from) == 0) {  // as when all clients hang at a paused leader
     leave_unchecked({{"clients were blocked on faulty nodes", now_.wanted - wait_.from.wanted}});
   }

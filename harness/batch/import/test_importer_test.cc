@@ -50,7 +50,7 @@ TEST(StoredTest, WithoutItsManifestGetsThePolicyOfItsFormatAndADamagedManifestIs
     write_test(written, directory);
     root.write("test.json", "{\"build\":");
     EXPECT_THAT([&] { read_test(directory); },
-                ::testing::ThrowsMessage<ConfigError>(HasSubstr("test.json: the file is damaged")));
+                ::testing::ThrowsMessage<ConfigError>(HasSubstr("test.json: unexpected end of JSON input")));
     std::filesystem::remove(directory.test());
     const harness::Test replayed = read_recorded_run(directory).test;
     EXPECT_TRUE(replayed.policy == written.policy && replayed.script == written.script) << request.name;

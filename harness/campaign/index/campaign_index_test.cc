@@ -75,6 +75,8 @@ TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
           "ALTER TABLE run DROP COLUMN symptom; ALTER TABLE run DROP COLUMN faults; ALTER TABLE run DROP COLUMN guess; "
           "ALTER TABLE run DROP COLUMN was_tested; ALTER TABLE run DROP COLUMN needs; "
           "ALTER TABLE run DROP COLUMN needed_faults; ALTER TABLE run DROP COLUMN repeatability; "
+          "ALTER TABLE run DROP COLUMN failures; ALTER TABLE run DROP COLUMN fingerprints; "
+          "ALTER TABLE run DROP COLUMN former_fingerprints; "
           "DROP TABLE avoided; DROP TABLE behavior; DROP TABLE code_coverage; PRAGMA user_version = 1");
   CampaignIndex index(folder_.path());
   EXPECT_EQ(index.runs(1).at(0).plan, "swarm");

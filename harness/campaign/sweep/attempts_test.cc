@@ -135,7 +135,8 @@ TEST(SweepAttempts, AreScenariosThatTheirTargetSupports) {
 TEST(SweepReports, ClaimCompletenessOnlyIfEverySurveyAndAttemptHasPassed) {
   const SweepAttempt survey{0, {generate::survey_of(nemesis::EventKind::thread)}},
       attempt{0, {{generate::Disturbance::Kind::stall, {}}}};
-  const SweepResult good, bad{.status = static_cast<int>(RunStatus::failed), .reason = "<b>lost"},
+  const SweepResult good{.status = static_cast<int>(RunStatus::passed)},
+      bad{.status = static_cast<int>(RunStatus::failed), .reason = "<b>lost"},
       open{.status = static_cast<int>(RunStatus::inconclusive)};
   using Case = std::tuple<const SweepResult*, const SweepResult*, ExitCode>;
   for (const auto& [surveyed, last, code] :
@@ -173,11 +174,12 @@ TEST(SweepJournals, RepeatOneAttemptOfEachFailureThatHasNoRunDirectory) {
 TEST(SweepJournals, ResumeAllShardsAndSurviveATornLine) {
   const nemesis::TemporaryDirectory directory;
   const std::filesystem::path own = directory.path() / "1.jsonl";
+  constexpr int passed = static_cast<int>(RunStatus::passed);
   open_journal(directory.path() / "2.jsonl", /*resumes=*/false)
-      .add({"of another shard"}, RunDirectory(directory.path()));
-  open_journal(own, /*resumes=*/false).add({"before"}, RunDirectory(directory.path()));
+      .add({"of another shard", passed}, RunDirectory(directory.path()));
+  open_journal(own, /*resumes=*/false).add({"before", passed}, RunDirectory(directory.path()));
   std::ofstream(own, std::ios::app) << R"({"key":"torn)";
-  open_journal(own, /*resumes=*/true).add({"after"}, RunDirectory(directory.path()));
+  open_journal(own, /*resumes=*/true).add({"after", passed}, RunDirectory(directory.path()));
   for (const char* key : {"of another shard", "before", "after"})
     EXPECT_NE(open_journal(own, /*resumes=*/true).find(key), nullptr) << key;
   const SweepJournal fresh = open_journal(own, /*resumes=*/false);

@@ -78,7 +78,7 @@ TEST_F(OnAdapterTargets, ADamagedExperimentsFileDoesNotPreventTheVerdict) {
   folder_.write("store/latest/experiments.json", "{\"base");
   const EndedProgram check = ordeal({"check", store() + "/latest"});
   EXPECT_EQ(check.exit_code, 1) << check.output;
-  EXPECT_THAT(check.output, HasSubstr("cannot read the experiments"));
+  EXPECT_THAT(check.output, HasSubstr("experiments.json: unexpected end of JSON input"));
 }
 
 TEST_F(OnAdapterTargets, ClientsCanPipelineButNotAbandon) {

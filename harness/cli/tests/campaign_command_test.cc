@@ -36,7 +36,7 @@ TEST_F(OrdealRunsOnClusters, PlayARecordedRunAgainOnTheSameLinks) {
               "workload.read=local", "--set", "nemesis.faults=[{partition: {kinds: [isolate-leader]}}]"});
   ASSERT_EQ(run.exit_code, 1) << run.out << run.err;
   EXPECT_TRUE(fs::exists(folder_ / "recorded/history.jsonl.zst"));
-  EXPECT_TRUE(contains(read_all(folder_ / "recorded/results.json"), "\"fingerprint\": \"linearizable/stale/"));
+  EXPECT_TRUE(contains(read_all(folder_ / "recorded/results.json"), "\"fingerprint\": \"linearizable/stale-read/"));
   EXPECT_EQ(ordeal({"check", "recorded"}).exit_code, 1) << "also from a compressed history";
 
   const Finished replay = ordeal({"replay", "recorded", "--times", "2", "--jobs", "2"});
@@ -75,8 +75,8 @@ TEST_F(OrdealRunsSimulated, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
   const Finished night = ordeal({"campaign", "night.yaml", "--notify", "cat > told", "--scratch", "disk"});
   ASSERT_EQ(night.exit_code, 1) << night.out << night.err;
   // A follower lags without a partition, too. If only one of the runs sees that first, their fingerprints differ.
-  const bool alike = !contains(night.out, "`linearizable/stale/no-fault` (1)");
-  EXPECT_TRUE(contains(night.out, "`linearizable/stale`, 2 runs: ")) << night.out;
+  const bool alike = !contains(night.out, "`linearizable/stale-read/no-fault` (1)");
+  EXPECT_TRUE(contains(night.out, "`linearizable/stale-read`, 2 runs: ")) << night.out;
   EXPECT_TRUE(contains(night.out, "1 new failure; 2 of 4 runs failed, 2 passed")) << night.out;
   EXPECT_EQ(read_all(folder_ / "told"), night.out);
   const fs::path folder = only_folder_in(folder_ / "store/campaigns/night");

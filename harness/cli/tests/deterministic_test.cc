@@ -367,7 +367,7 @@ TEST_F(DeterministicMode, RejectsWhatItCannotDoBeforeAnythingRuns) {
   }
   EXPECT_FALSE(exists(folder_ / "store"));
   write_all(folder_ / "run/simulation.json", "{");
-  EXPECT_TRUE(contains(ordeal({"replay", "run"}).err, "simulation.json: the file is damaged"));
+  EXPECT_TRUE(contains(ordeal({"replay", "run"}).err, "simulation.json: unexpected end of JSON input"));
 }
 
 TEST_F(DeterministicMode, ANodeThatReopensItsOutputErasesNothing) {

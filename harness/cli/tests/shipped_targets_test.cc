@@ -89,7 +89,7 @@ TEST_F(OrdealRunsOnClusters, CheckATargetThatIsStartedAndProbedByCommands) {
   EXPECT_EQ(check.exit_code, 0) << check.out << check.err;
   EXPECT_TRUE(has_parts(check.out + check.err,
                         {"operations: read, write, cas", "is the leader", "ok     register     cas [1, 2]: ok",
-                         "-      counter", "The target passed all tests."}))
+                         "-      counter", "The target passed the tests that ran. Skipped "}))
       << check.out;
 }
 

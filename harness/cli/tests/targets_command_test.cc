@@ -63,7 +63,7 @@ TEST_F(TargetsCheck, FindsThatAllWorksThatTheFileOfRaftdSays) {
       {"ok     start        3 nodes ready after", "is the leader", "ok     status", "n3 (3)",
        "ok     register     cas [1, 3]: fail: mismatch", "ok     set          read", "ok     counter      read: ok 1",
        "ok     replication", "ok     delete", "ok     large value  wrote and read 1MiB", "ok     clock",
-       "ok     stop         all nodes exited within", " clock, ", "The target passed all tests."}))
+       "ok     stop         all nodes exited within", " clock, ", "The target passed the tests that ran. Skipped "}))
       << ended.output;
   const std::string why_not = simulator::why_unavailable();
   EXPECT_TRUE(has_parts(ended.output, {why_not.empty() ? "Deterministic mode works" : why_not})) << ended.output;

@@ -39,7 +39,8 @@ TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
       "verdict plan target seed started zero_unix_ns repeat_command folder load_began_ns load_ended_ns ended_ns "
       "findings other_keys operations errors latencies_of_ok longest_stall_ns faults exits suspects seen_online frozen "
       "build coverage fingerprint overloaded_ns leader_inferred_from last_step_line firewall broken_rule "
-      "other_fingerprints missing title outage");
+      "other_fingerprints missing title outage failures");
+  expect_all_described<RunFailure>("fingerprint symptom verdict summary explains former_fingerprints is_known");
   expect_all_described<Outage>("lagging from_ns to_ns logged");
   expect_all_described<RepeatedLogLine>("node text times");
   expect_all_described<OutcomeCounts>("ok fail info");
@@ -153,7 +154,8 @@ TEST(ResultsJson, IsLaidOutForPeopleAndDiff) {
   "other_fingerprints": {},
   "missing": [],
   "title": "",
-  "outage": null
+  "outage": null,
+  "failures": []
 }
 )");
 }

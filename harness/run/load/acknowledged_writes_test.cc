@@ -47,6 +47,25 @@ TEST(AcknowledgedWrites, AreMissedByAFinalReadOnlyIfNoOutcomeOfTheIndeterminateW
   }
 }
 
+TEST(AcknowledgedWrites, OfALinearizableRegisterAreFollowedUntilAnUnknownOperationChangesIt) {
+  using enum checker::EventType;
+  AcknowledgedWrites writes({"linearizable"}, {}, /*is_linearizable=*/true);
+  std::uint64_t index = 0;
+  const auto perform = [&](const char* f, int value, checker::EventType outcome) {
+    for (const auto type : {invoke, outcome})
+      writes.observe({.index = index++, .type = type, .f = f, .key = "k", .value = value});
+  };
+  perform("write", 1, ok);
+  perform("write", 2, ok);
+  EXPECT_TRUE(writes.keys_that_reject_writes().empty());
+  perform("write", 3, fail);
+  EXPECT_EQ(writes.keys_that_reject_writes(), std::vector<std::string>{"k"});
+  for (const int value : {1, 2, 3})
+    EXPECT_EQ(writes.missing_from({.key = "k", .value = value}).empty(), value != 1) << value;
+  perform("add", 1, ok);
+  EXPECT_EQ(writes.missing_from({.key = "k", .value = 1}), "");
+}
+
 TEST(AcknowledgedWrites, ThatOverlapMayTakeEffectInEitherOrder) {
   AcknowledgedWrites writes({"linearizable"}, {.registers = {"sequential"}});
   std::uint64_t index = 0;

@@ -47,7 +47,9 @@ bool crash_explains_outage(const Violation& crash, CheckKind outage, const RunSt
   const auto serves_or_is_down = [&](const NodeRecovery& one) {
     return one.after || !one.excused.empty() || is_down(one);
   };
-  return !crash.was_follower || std::ranges::all_of(stages.recoveries, serves_or_is_down) ||
+  const bool affects_only_those =
+      outage != CheckKind::final_write && std::ranges::all_of(stages.recoveries, serves_or_is_down);
+  return !crash.was_follower || affects_only_those ||
          2 * std::ranges::count_if(stages.recoveries, is_down) >= std::ssize(stages.recoveries);
 }
 

@@ -99,7 +99,9 @@ TEST(Failures, IncludeAnOutageThatAMinorityOfCrashedFollowersCannotExplain) {
                {"liveness", true, {down, serves, serves}, 1},
                {"liveness", true, {down, stuck, stuck}, 2},
                {"liveness", false, {down, stuck, stuck}, 1},
-               {"liveness", true, {down, down, stuck}, 1}};
+               {"liveness", true, {down, down, stuck}, 1},
+               {"final-write", true, {down, serves, serves}, 2},
+               {"final-write", true, {down, down, serves}, 1}};
   for (const auto& [outage, was_follower, nodes, failures] : table) {
     RunStages stages;
     stages.healed = 10s;

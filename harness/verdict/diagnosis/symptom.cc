@@ -31,7 +31,8 @@ bool is_outage(const checker::Finding& finding) {
   using enum checker::CheckKind;
   const checker::CheckKind kind = checker::check_kind(finding.check);
   return kind == liveness || kind == availability || kind == convergence ||
-         (finding.verdict != checker::Verdict::invalid && (kind == steps || kind == read_back || kind == final_write));
+         (finding.verdict == checker::Verdict::unavailable &&
+          (kind == steps || kind == read_back || kind == final_write));
 }
 
 std::vector<RunFailure> failures_in(const Results& results) {
