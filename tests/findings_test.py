@@ -3,7 +3,7 @@
 import json
 import sys
 
-from verdict_laws_test import POWER_FAILURE, READ, TOPOLOGIES, URL, Project, fault, main, sidecar, write
+from verdict_laws_test import LOAD, POWER_FAILURE, READ, TOPOLOGIES, URL, Project, fault, main, sidecar, write
 
 PATIENT_READ = {"invoke": {**READ["invoke"], "expect": ["ok", "fail", "info"]}}
 COMMANDS = {"driver": ["${here}/launch", "drive"], "verifier": ["${here}/launch", "verify"], "within": "10s"}
@@ -56,6 +56,20 @@ class KnownFailures(Findings):
         self.build("warns", "panics")
         self.campaign_that_knows(1, self.scenario(write(1), nodes=2), "log-alarms/warn-slow-apply-loop/*",
                                  says="1 new failure, 1 known.* new `log-alarms/panic-")
+
+    def test_a_known_stale_read_hides_no_loss_that_later_writes_overwrite(self):
+        test = self.plan(6, fault("power-failure", ["n1"], 3), workload={**LOAD["workload"], "keys": 10})
+        for traits, code in (["stale-early"], 0), (["forgets"], 1), (["stale-early", "forgets"], 1):
+            self.build(*traits)
+            self.campaign_that_knows(code, test, "linearizable/stale-read/*", says="`linearizable/lost-write`" * code)
+
+    def test_a_known_alarm_does_not_make_up_for_a_test_that_did_not_work(self):
+        self.target(**{"log-alarms": ["slow apply"]})
+        self.build("warns")
+        (self.root / "known.yaml").write_text('[{failure: "log-alarms/*"}]')
+        for rate, code in (100, 0), (5, 2):
+            self.expect(code, *self.campaign(self.plan(2, rate=rate), known="known.yaml", seeds=[1, 2, 3]),
+                        says="none of the 3 runs of plan was conclusive: exercised" if code else "1 known")
 
     def test_a_known_assertion_hides_no_failure_of_the_verifier(self):
         self.target(test=COMMANDS)

@@ -1,7 +1,7 @@
 # From a record to obligations, findings and a diagnosis.
 harness_library(verdict
   SOURCES
-    check_run.cc exercise_check.cc failure_evidence.cc growth_check.cc log_finding.cc obligations.cc online_check.cc
+    check_run.cc exercise_check.cc failure_evidence.cc growth_check.cc log_finding.cc lost_writes.cc obligations.cc online_check.cc
     outside_files.cc reconcile_findings.cc run_checks.cc run_coverage.cc sanitizer_finding.cc sdk_finding.cc stage_findings.cc
     command_check.cc driver_history.cc
     diagnosis/causality.cc diagnosis/cause.cc diagnosis/clues.cc diagnosis/experiments.cc
@@ -17,7 +17,7 @@ harness_library(verdict
 ordeal_test(harness_verdict_test PART_OF harness_test
   SOURCES
     check_run_test.cc growth_check_test.cc obligations_test.cc online_check_test.cc outside_files_test.cc
-    raft_finding_test.cc sanitizer_finding_test.cc sdk_finding_test.cc stage_findings_test.cc
+    lost_writes_test.cc raft_finding_test.cc sanitizer_finding_test.cc sdk_finding_test.cc stage_findings_test.cc
     diagnosis/causality_test.cc diagnosis/clues_test.cc diagnosis/fingerprint_test.cc
     diagnosis/failure_title_test.cc diagnosis/failures_test.cc diagnosis/guesses_test.cc diagnosis/replica_facts_test.cc
     diagnosis/stale_read_test.cc diagnosis/suspects_test.cc

@@ -16,6 +16,7 @@
 #include "checker/pipeline/check_kind.h"
 #include "checker/pipeline/other_keys.h"
 #include "harness/record/directory/test_files.h"
+#include "harness/record/events/failure_window.h"
 #include "harness/record/history/history_source.h"
 #include "harness/record/logs/crash_lines.h"
 #include "harness/record/logs/repeated_line.h"
@@ -30,6 +31,7 @@
 #include "harness/verdict/failure_evidence.h"
 #include "harness/verdict/growth_check.h"
 #include "harness/verdict/log_finding.h"
+#include "harness/verdict/lost_writes.h"
 #include "harness/verdict/obligations.h"
 #include "harness/verdict/outside_files.h"
 #include "harness/verdict/raft_finding.h"
@@ -255,6 +257,27 @@ class FinalCheck {
     for (const Finding& other : out_.results.other_keys) {
       if (result.anomaly.empty() && other.witness) violations_[finding.check].push_back(violation_in(other));
     }
+    if (finding.check == "linearizable" && promised_in(plan_, input_.target).registers.empty()) name_lost_writes();
+  }
+
+  // Of the last finding.
+  void name_lost_writes() {
+    Finding& finding = out_.results.findings.back();
+    std::vector<Violation>& violations = violations_[finding.check];
+    std::set<std::string> keys;
+    for (const Violation& one : violations) keys.insert(one.finding.witness->key.value_or(""));
+    const LostWrites lost = lost_writes_in(events_, keys, out_.history.faults());
+    if (lost.sentence.empty()) return;
+    if (violations.front().anomaly == stale_read_anomaly && lost.reads.contains(finding.witness->completion.index)) {
+      call_it_lost_write(finding);
+      for (Violation& one : violations) call_it_lost_write(one);
+    } else {
+      finding.details.push_back("lost write: " + lost.sentence);
+      violations.push_back({{finding.check, Verdict::invalid, finding.details.back()},
+                            lost_write_anomaly,
+                            lost_write_anomaly,
+                            lost.time});
+    }
   }
 
   void check_assertions() {
@@ -320,13 +343,16 @@ class FinalCheck {
       case CheckKind::liveness:
         return add(input_.target.test ? check_readiness(plan_, stages_) : check_liveness(plan_, stages_));
       case CheckKind::availability:
-        return conclude(availability_);
-      case CheckKind::log_alarms:
-        add_result(checker::guarded_result(name, [&] {
-          return checker::CheckResult{{check_logs(input_.target, input_.folder, stages_.damaged, timing_)}};
-        }));
-        violations_[name] = alarms_in(out_.results.findings.back());
+        conclude(availability_);
+        for (Violation& outage : violations_[name]) outage.moments = moments_of_finding(outage.finding, out_.history);
         return;
+      case CheckKind::log_alarms:
+        return add_result(checker::guarded_result(name, [&] {
+          std::vector<std::string> signatures;
+          const Finding finding = check_logs(input_.target, input_.folder, stages_.damaged, timing_, signatures);
+          if (finding.verdict == Verdict::invalid) violations_[name] = alarms_in(finding, signatures);
+          return checker::CheckResult{{finding}};
+        }));
       case CheckKind::exits:
         violations_[name] = crashes_among(out_.results.exits, stages_.exits, out_.history.roles());
         return add(check_exits(out_.results.exits));

@@ -12,7 +12,7 @@
 namespace ordeal::harness {
 
 checker::Finding check_logs(const Target& target, const RunDirectory& folder, const nemesis::Nodes& damaged,
-                            const LogTiming& timing) {
+                            const LogTiming& timing, std::vector<std::string>& signatures) {
   checker::Finding finding{.check = "log-alarms", .verdict = checker::Verdict::valid};
   std::vector<LogAlarm> alarms =
       scan_logs(folder.path(), target.log_alarms, max_alarms_per_node, target.log_alarm_patterns);
@@ -46,6 +46,7 @@ checker::Finding check_logs(const Target& target, const RunDirectory& folder, co
   finding.details.clear();
   for (const LogAlarm& alarm : alarms) {
     finding.details.push_back(fmt::format("{}:{}: {}", alarm.file, alarm.line, alarm.text));
+    signatures.push_back(alarm.signature);
   }
   return finding;
 }

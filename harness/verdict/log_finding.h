@@ -11,8 +11,8 @@
 namespace ordeal::harness {
 
 // `damaged`: nodes whose files the nemesis had damaged. What such a node writes about the damage is no alarm, if the
-// target's file describes it.
+// target's file describes it. `signatures` receives the signature of each alarm that counts.
 checker::Finding check_logs(const Target& target, const RunDirectory& folder, const nemesis::Nodes& damaged,
-                            const LogTiming& timing);
+                            const LogTiming& timing, std::vector<std::string>& signatures);
 
 }  // namespace ordeal::harness

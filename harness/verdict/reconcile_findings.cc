@@ -1,9 +1,9 @@
 #include "harness/verdict/reconcile_findings.h"
 
 #include <algorithm>
-#include <boost/algorithm/string/replace.hpp>
 
 #include "checker/pipeline/check_kind.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
 #include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
@@ -32,13 +32,6 @@ void limit_availability(const RunStages& stages, Finding& finding) {
   }
 }
 
-void name_lost_write(const RunStages& stages, Finding& finding) {
-  if (!finding.witness || std::ranges::count(stages.read_back->lost_keys, finding.witness->key) == 0) return;
-  boost::replace_first(finding.summary, "stale read", "lost write");
-  boost::replace_first(finding.witness->explanation, "Stale read", "Lost write");
-  boost::replace_first(finding.witness->explanation, "The stale read", "The read");
-}
-
 }  // namespace
 
 void reconcile_findings(const RunStages& stages, const std::vector<FaultSpan>& faults, std::vector<Finding>& findings) {
@@ -53,7 +46,9 @@ void reconcile_findings(const RunStages& stages, const std::vector<FaultSpan>& f
   for (Finding& finding : findings) {
     const CheckKind kind = checker::check_kind(finding.check);
     if (stages.udp_passed && has_network_fault) allow_for_udp(finding);
-    if (kind == CheckKind::operations && is_invalid(CheckKind::read_back)) name_lost_write(stages, finding);
+    if (kind == CheckKind::operations && is_invalid(CheckKind::read_back) && finding.witness &&
+        std::ranges::count(stages.read_back->lost_keys, finding.witness->key) > 0)
+      call_it_lost_write(finding);
     if (finding.verdict != Verdict::valid) continue;
     if (kind == CheckKind::availability) limit_availability(stages, finding);
     if (kind == CheckKind::read_back && !finding.skipped && is_invalid(CheckKind::operations))

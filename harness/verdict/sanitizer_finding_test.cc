@@ -56,6 +56,7 @@ Goroutine 6 (running) created at:
        "index-out-of-bounds-for-type-in-log-c-20"},
       {"(/opt/kv+0x12): runtime error: division by zero\n", "division-by-zero-in-kv-0x12"},
       {"server.go:12: runtime error: index out of range, recovered\n", ""},
+      {"http: panic serving 10.0.0.1:50162: runtime error: invalid memory address or nil pointer dereference\n", ""},
       {"==7==ERROR: LeakSanitizer: detected memory leaks\n", ""},
       {"built with ThreadSanitizer: yes; no DATA RACE so far\n", ""}};
   for (const auto& [log, name] : cases) {

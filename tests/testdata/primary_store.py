@@ -191,7 +191,9 @@ class Node:
             return 503, "electing"
         with self.lock:
             self.reads += 1
-            if ("stale" in TRAITS or "sometimes-stale" in TRAITS and self.reads % 3 == 1) and key in self.cache:
+            is_early = not self.has_restarted and self.reads < 40
+            is_faulty = "sometimes-stale" in TRAITS or "stale-early" in TRAITS and is_early
+            if ("stale" in TRAITS or is_faulty and self.reads % 3 == 1) and key in self.cache:
                 return 200, self.cache[key]
             return (200, open("key-" + key).read()) if os.path.exists("key-" + key) else (404, "-")
 

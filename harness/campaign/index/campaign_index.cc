@@ -10,6 +10,7 @@
 #include <sstream>
 #include <string_view>
 
+#include "checker/pipeline/check_kind.h"
 #include "harness/record/results/results_fields.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/verdict/diagnosis/symptom.h"
@@ -151,6 +152,19 @@ void add_behaviors(Database& database, std::int64_t campaign, std::uint64_t run,
                    behavior.text, run);
     }
   }
+}
+
+// A known failure does not make up for a test that did not work, unless it has ended the test. Empty: no such case.
+std::string why_unexercised(const Results& results) {
+  using enum checker::CheckKind;
+  std::string why;
+  for (const checker::Finding& finding : results.findings) {
+    const checker::CheckKind kind = checker::check_kind(finding.check);
+    const bool ends_test = finding.verdict == checker::Verdict::invalid && (kind == steps || kind == commands);
+    if (ends_test || finding.verdict == checker::Verdict::unavailable) return "";
+    if (kind == exercised && finding.verdict != checker::Verdict::valid) why = "exercised: " + finding.summary;
+  }
+  return !results.failures.empty() && std::ranges::all_of(results.failures, &RunFailure::is_known) ? why : "";
 }
 
 }  // namespace
@@ -308,6 +322,7 @@ void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std:
     for (const auto& [f, counts] : results->operations) {
       cover(Covered::operations, f, counts.ok + counts.fail + counts.info, counts.ok);
     }
+    if (const std::string why = why_unexercised(*results); !why.empty()) cover(Covered::unexercised, why, 1, 0);
     for (const std::string& feature : results->missing) cover(Covered::missing, feature, 1, 0);
     for (const CoveragePoint& seen : results->coverage.situations) {
       if (seen.visible) cover(Covered::situations, seen.name, seen.times, seen.times > 0 ? 1 : 0);
@@ -487,12 +502,14 @@ std::vector<UntestedPart> CampaignIndex::untested(std::int64_t campaign) {
   // The row of a fault begins with its kind. SQLite takes `why` from the row that has the maximum.
   return database_
       .prepare(
+          "WITH tried AS (SELECT id, plan, build, number, iif(what IS NULL, outcome, ?3) AS outcome, "
+          "ifnull(what, why) AS why FROM run LEFT JOIN coverage ON run = id AND kind = ?5 WHERE campaign = ?1) "
           "SELECT part, build, sum(outcome = ?3), why, max(number) FROM ("
-          "SELECT 'of ' || plan AS part, build, number, outcome, why FROM run WHERE campaign = ?1 UNION "
+          "SELECT 'of ' || plan AS part, build, number, outcome, why FROM tried UNION "
           "SELECT 'with ' || substr(what, 1, instr(what || ' ', ' ') - 1) || ' faults', build, number, outcome, why "
-          "FROM run JOIN coverage ON coverage.run = run.id WHERE campaign = ?1 AND kind = ?2) "
+          "FROM tried JOIN coverage ON run = id AND kind = ?2) "
           "GROUP BY part, build HAVING sum(outcome < ?3) = 0 AND sum(outcome = ?3) >= ?4",
-          campaign, Covered::faults, RunStatus::inconclusive, fair_number)
+          campaign, Covered::faults, RunStatus::inconclusive, fair_number, Covered::unexercised)
       .rows(&UntestedPart::name, &UntestedPart::build, &UntestedPart::runs, &UntestedPart::why);
 }
 

@@ -108,7 +108,8 @@ enum class Covered : std::uint8_t {
   faults = 1,
   situations = 2,
   situations_under_faults = 3,
-  missing = 4
+  missing = 4,
+  unexercised = 5  // why a run that had only known failures tested nothing
 };
 
 // How often something occurred during a night. `with_effect` counts, of an operation, how often it returned ok; of a

@@ -109,7 +109,10 @@ std::vector<NodeProcesses::Unready> NodeProcesses::unready(std::chrono::nanoseco
   loop.run();
   std::vector<Unready> exited, late;
   for (const nemesis::Node& node : nodes) {
-    if (const auto how = end_of(node)) exited.push_back({node, "exited before all nodes were ready: " + *how});
+    if (const auto how = end_of(node)) {
+      const char* hint = *how == "exit status 0" ? "; a server must stay in the foreground" : "";
+      exited.push_back({node, "exited before all nodes were ready: " + *how + hint});
+    }
     if (reasons[node].empty()) continue;
     late.push_back({node, fmt::format("not ready after {:g} s: {}", in_seconds(within), reasons[node])});
   }

@@ -53,6 +53,14 @@ DumpLine classify_dump_line(const std::string& line) {
   return has(error) ? DumpLine::error : DumpLine::plain;
 }
 
+// Such a line of a runtime states the cause by itself. An earlier line belongs to it only if it says the same.
+bool is_complete_without(const std::string& earlier, const std::string& line) {
+  static const RE2 of_runtime(R"((?:^panic: |^fatal error: |: Assertion `)(.{1,20}))");
+  std::string message;
+  return RE2::PartialMatch(line, of_runtime, &message) && earlier.find(message) == std::string::npos &&
+         !RE2::PartialMatch(earlier, of_runtime);
+}
+
 class CrashDump {
  public:
   explicit CrashDump(const NodeExit& exit) : status_(exit.status), lines_(exit.last_lines) {
@@ -98,6 +106,7 @@ class CrashDump {
     int gap = 0;
     for (std::size_t at = lines_.size(); at-- > 0 && gap <= (found.empty() ? most_logged_afterwards : longest_gap);) {
       if (kinds_[at] >= DumpLine::signal) {
+        if (!found.empty() && is_complete_without(lines_[at], lines_[found.front()])) break;
         found.insert(found.begin(), at);
         gap = 0;
       } else if (found.empty() ? RE2::PartialMatch(lines_[at], timestamp) : kinds_[at] >= DumpLine::plain) {
@@ -121,7 +130,7 @@ class CrashDump {
 
   void blame(std::size_t cause, CrashReport::Kind kind) {
     static const RE2 machinery(
-        R"((?i)^$|sig\w*handler|stack_?trace|backtrace|assert|panic|^(raise|abort|gsignal|pthread_kill)$|)"
+        R"((?i)^$|sig\w*handler|stack_?trace|backtrace|assert|panic|rust_begin_unwind|^(raise|abort|gsignal|pthread_kill)$|)"
         R"(^(__[a-z]+_[a-z]|runtime\.|std::|core::|java\.|jdk\.))");
     constexpr std::size_t most_frames = 3, most_quoted = 20;
     report_.kind = kind;

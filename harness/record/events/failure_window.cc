@@ -26,6 +26,8 @@ std::vector<nanoseconds> quoted_times(const std::string& sentence) {
   return times;
 }
 
+}  // namespace
+
 std::vector<FailureMoment> moments_of_finding(const checker::Finding& finding, const HistoryDigest& history) {
   const CheckKind kind = checker::check_kind(finding.check);
   std::vector<FailureMoment> moments = history.moments_of(kind);
@@ -37,8 +39,6 @@ std::vector<FailureMoment> moments_of_finding(const checker::Finding& finding, c
   }
   return moments;
 }
-
-}  // namespace
 
 nanoseconds FailureWindow::distance(nanoseconds time) const {
   nanoseconds least = nanoseconds::max();

@@ -26,5 +26,6 @@ FailureWindow failure_window(const Results& results, const HistoryDigest& histor
                              std::vector<FailureMoment> alarms = {});
 
 std::string window_time_text(std::chrono::nanoseconds time);  // "12.041 s"
+std::vector<FailureMoment> moments_of_finding(const checker::Finding& finding, const HistoryDigest& history);
 
 }  // namespace ordeal::harness

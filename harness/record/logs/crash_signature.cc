@@ -61,8 +61,10 @@ std::string line_signature(std::string_view log_line) {
       {R"(\b[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}|\b[[:xdigit:]]{6,}\b)"},  // identifiers that may lack digits
       {R"([A-Za-z]*\d[A-Za-z\d]*)"},
       {R"(\b(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun|AM|PM|UTC)\b)"}};
-  std::string text(log_line), message;
-  if (RE2::PartialMatch(text, structured, &message)) text = message;
+  std::string text(log_line), message, error;
+  static const RE2 structured_error(R"re(\berr(?:or)?(?:": ?|=)"((?:[^"\\]|\\.)+))re");
+  RE2::PartialMatch(text, structured_error, &error);
+  if (RE2::PartialMatch(text, structured, &message)) text = message + " " + error;
   for (const RE2& part : variable_parts) RE2::GlobalReplace(&text, part, " ");
   return signature_slug(text, 160);
 }
@@ -93,6 +95,25 @@ std::string crash_signature(const NodeExit& exit) {
     name += "-" + signature_slug(frame, 40);
   }
   return name;
+}
+
+bool continues_panic_report(const std::vector<std::string>& report, const std::string& line) {
+  static const RE2 header(R"(panic(ked at| serving|:)|Traceback \(most|Exception\b)"),
+      rust_header(R"(panicked at .*:$)");
+  static const RE2 of_stack(
+      R"(^($|\s|goroutine \d+ \[|stack backtrace:|note: |Caused by: |\[signal |[\w./()*\[\]-]+\(.*\)$))");
+  static const RE2 exception(R"(^([\w.$]+(Exception|Error)(:|$)|Traceback \(most))");
+  if (report.empty() || report.size() >= 200) return false;
+  if (report.size() == 1 && !RE2::PartialMatch(report.front(), header)) return RE2::PartialMatch(line, exception);
+  // Rust prints its message below the header, and Python below the stack.
+  return RE2::PartialMatch(line, of_stack) || RE2::PartialMatch(report.back(), rust_header) ||
+         (report.back().starts_with("  ") && !line.starts_with("Traceback") && RE2::PartialMatch(line, exception));
+}
+
+std::string alarm_signature(const std::vector<std::string>& report) {
+  const NodeExit survived{.node = {}, .status = "exit status 1", .last_lines = report};
+  const bool has_cause = report.size() > 1 && crash_report(survived).kind == CrashReport::Kind::message;
+  return has_cause ? crash_signature(survived) : line_signature(report.front());
 }
 
 }  // namespace ordeal::harness

@@ -17,4 +17,9 @@ std::string crash_signature(const NodeExit& exit);
 // "12:00:01 n2 lost entry 17 of /data/wal" becomes "lost-entry-of". Empty if the line has no constant word.
 std::string line_signature(std::string_view log_line);
 
+// A node may survive a panic or an exception, whose first line often says little. `report` holds an alarm's lines so
+// far.
+bool continues_panic_report(const std::vector<std::string>& report, const std::string& line);
+std::string alarm_signature(const std::vector<std::string>& report);
+
 }  // namespace ordeal::harness

@@ -6,6 +6,7 @@
 #include "harness/record/logs/log_alarms.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <re2/re2.h>
 
 #include <algorithm>
@@ -85,15 +86,19 @@ class Scanner {
   }
 
   void end_line() {
+    const bool is_in_report = !in_pieces_ && !line_found_ && continues_panic_report(report_, pending_);
+    if (is_in_report) report_.push_back(printable(redacted(pending_)));
+    if (!is_in_report) end_report();
     if (!in_pieces_ && pending_.starts_with(harness_mark)) {
       read_mark(std::string_view(pending_).substr(harness_mark.size()));
     } else if (std::ranges::any_of(expected_crashes_,
                                    [&](const auto& one) { return RE2::PartialMatch(pending_, *one); })) {
+      end_report();
       forget_panic_header();
       after_expected_crash_ = line_ + 1;
     } else if (line_ == after_expected_crash_ && pending_.starts_with("\tpanic: ")) {
       ++after_expected_crash_;  // Go lists what deferred functions raised during the expected panic
-    } else if (wants_more()) {
+    } else if (wants_more() && !is_in_report) {
       search(pending_, false);
     }
     pending_.clear();
@@ -102,7 +107,10 @@ class Scanner {
     ++line_;
   }
 
-  std::vector<LogAlarm> take() { return std::move(found_); }
+  std::vector<LogAlarm> take() {
+    end_report();
+    return std::move(found_);
+  }
 
  private:
   // Rust announces a panic on the line before its message.
@@ -130,12 +138,22 @@ class Scanner {
     }
   }
 
-  // Signatures are too slow for a million alarms, most of which differ only in their numbers.
-  bool is_new(const std::string& text) {
-    std::string letters = text;
+  // Keeps or drops the last alarm, once all of its lines are known.
+  void end_report() {
+    const std::vector<std::string> lines = std::exchange(report_, {});
+    if (lines.empty()) return;
+    // Signatures are too slow for a million alarms, most of which differ only in their numbers.
+    std::string letters = fmt::to_string(fmt::join(lines, ""));
     std::erase_if(letters, [](unsigned char c) { return std::isdigit(c) != 0; });
     if (seen_.size() > 10'000) seen_.clear();
-    return seen_.insert(letters).second && signatures_.insert(line_signature(text)).second;
+    // Excused alarms count after all if the node crashes before its next start, and have a limit of their own.
+    const bool counts = found_.back().permitted_because.empty();
+    const bool has_room = (counts ? counted_ : found_.size() - 1 - life_began_) < at_most_;
+    const bool may_be_new = counts && seen_.insert(std::hash<std::string>()(letters)).second;
+    if (has_room || may_be_new) found_.back().signature = alarm_signature(lines);
+    const bool is_new = may_be_new && signatures_.insert(found_.back().signature).second;
+    if (!is_new && !has_room) return found_.pop_back();
+    if (counts) ++counted_;
   }
 
   void search(std::string_view piece, bool continues) {
@@ -148,11 +166,8 @@ class Scanner {
     const bool cut = begin > 0 || in_pieces_;
     std::string text = (cut ? "..." : "") + printable(redacted(piece).substr(begin));
     if (continues && !text.ends_with("...")) text += "...";
-    // Excused alarms count after all if the node crashes before its next start, and have a limit of their own.
-    const bool counts = permitted_because_.empty();
-    const bool has_room = (counts ? counted_ : found_.size() - life_began_) < at_most_;
-    if (!(counts && is_new(text)) && !has_room) return;
-    if (counts) ++counted_;
+    end_report();
+    report_ = {text};
     found_.push_back(
         {.node = {}, .file = {}, .line = line_, .text = std::move(text), .permitted_because = permitted_because_});
   }
@@ -167,7 +182,9 @@ class Scanner {
   std::vector<std::shared_ptr<RE2>> expected_crashes_;
   std::size_t after_expected_crash_ = 0;  // the number of the line that follows its report
   std::vector<LogAlarm> found_;
-  std::set<std::string> seen_, signatures_;
+  std::vector<std::string> report_;  // the lines of the last alarm, while more may follow
+  std::set<std::size_t> seen_;
+  std::set<std::string> signatures_;
   std::size_t counted_ = 0;        // how many of found_ are not permitted
   std::size_t life_began_ = 0;     // index in found_ of the first alarm in the node's present life
   std::string permitted_because_;  // applies to what the node writes now
@@ -274,7 +291,8 @@ std::vector<LogAlarm> scan_logs(const std::filesystem::path& run_folder, const s
         alarm.node = node;
         alarm.file = file;
         const bool counts = alarm.permitted_because.empty();
-        if (counts && !signatures.insert(line_signature(alarm.text)).second && left == 0) continue;
+        if (alarm.signature.empty()) alarm.signature = line_signature(alarm.text);  // a stored alarm has none
+        if (counts && !signatures.insert(alarm.signature).second && left == 0) continue;
         if (counts && left > 0) --left;
         all.push_back(std::move(alarm));
       }

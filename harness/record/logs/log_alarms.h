@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 namespace re2 {
@@ -25,7 +26,11 @@ struct LogAlarm {
   // Why the node was allowed to end by itself when it wrote this, provided that it did not crash:
   // "its disk failed a call". Empty: it was not allowed to, so the alarm counts.
   std::string permitted_because{};
-  bool operator==(const LogAlarm&) const = default;
+  std::string signature{};  // of the line, or of the panic or exception that it begins (crash_signature.h)
+  bool operator==(const LogAlarm& other) const {
+    return std::tie(node, file, line, text, permitted_because) ==
+           std::tie(other.node, other.file, other.line, other.text, other.permitted_because);
+  }
 };
 
 // Decides whether a line contains an alarm, by the rules of scan_logs(). Any thread.

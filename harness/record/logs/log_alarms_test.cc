@@ -31,8 +31,31 @@ TEST(LogAlarms, EveryLineThatHoldsAnAlarmIsFoundInTheOrderOfNodeFileAndLine) {
   run.write("nodes/n3/data/stderr.log", "panic: not a log\n");
   EXPECT_THAT(scan_logs(run.path(), alarms),
               ElementsAre(LogAlarm{"n2", "nodes/n2/stderr.log", 3, "panic: two"},
-                          LogAlarm{"n2", "nodes/n2/stdout.log", 2, "an Assertion, and panic: too"},
+                          LogAlarm{"n2", "nodes/n2/stdout.log", 2, "an Assertion, and panic: too", "",
+                                   "an-assertion-and-panic-too"},
                           LogAlarm{"n10", "nodes/n10/stderr.log", 1, "panic: ten"}));
+}
+
+TEST(LogAlarms, ThatBeginAPanicAreNamedByItsCauseAlsoAfterManyOthers) {
+  const auto python = [](const std::string& function, const std::string& error) {
+    return "Traceback (most recent call last):\n  File \"kv.py\", line 3, in " + function + "\n    x()\n" + error +
+           "\n";
+  };
+  std::string log;
+  for (int i = 0; i < 30; ++i) log += python("apply", "KeyError: 7");
+  log += python("compact", "AssertionError") +
+         "thread 'worker' panicked at src/log.rs:3:5:\nassertion failed: index <= last\nnote: run with a backtrace\n"
+         "12:00:00 http: panic serving 10.77.0.254:50162: runtime error: invalid memory address\n"
+         "goroutine 43 [running]:\npanic({0x7cbd80?, 0xba51e0?})\n\t/go/panic.go:860\nmain.compact()\n\t/kv.go:11\n"
+         "12:00:01 panic mode is off\n"
+         "12:00:02 panic in the updater\njava.lang.NullPointerException\n\tat kv.Log.add(Log.java:3)\n";
+  TemporaryDirectory run;
+  run.write("nodes/n1/stderr.log", log);
+  std::vector<std::string> signatures;
+  for (const LogAlarm& alarm : scan_logs(run.path(), {"Traceback", "panic"}, 1)) signatures.push_back(alarm.signature);
+  EXPECT_THAT(signatures, ElementsAre("keyerror-in-apply", "assertionerror-in-compact",
+                                      "assertion-failed-index-last-in-log", "runtime-error-invalid-memory-in-compact",
+                                      "panic-mode-is-off", "nullpointerexception-in-add"));
 }
 
 TEST(LogAlarms, PatternsAreFoundBesideTexts) {

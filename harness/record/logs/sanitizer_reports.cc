@@ -57,12 +57,14 @@ class SanitizerLogReader {
         llvm(
             R"((?:WARNING|ERROR): (?:Thread|\w*Address|Memory|UndefinedBehavior)Sanitizer: ([A-Za-z_ -]+?)(?: on | at |:| ?\(| 0x|\s*$))"),
         undefined(R"((?:([^\s/]+?:\d+|[^\s/(]+\+0x\w+)(?::\d+|\))?|<unknown>): runtime error: ([^:']*))"),
-        number(R"(-?\b\d[\w.+]* ?)"), padding(R"(\s+$)"), of_machine("out.of.memory");
+        number(R"(-?\b\d[\w.+]* ?)"), padding(R"(\s+$)"), of_machine("out.of.memory"),
+        of_go("^(invalid memory address|index out of range|slice bounds|integer divide)");
     std::string kind = "data race", site;
     if (!RE2::PartialMatch(line, go) && !RE2::PartialMatch(line, llvm, &kind) &&
         !RE2::PartialMatch(line, undefined, &site, &kind))
       return;
-    if (RE2::PartialMatch(kind, of_machine) || site.find(".go:") != site.npos) return;  // or a recovered panic
+    if (RE2::PartialMatch(kind, of_machine) || site.find(".go:") != site.npos || RE2::PartialMatch(kind, of_go))
+      return;  // the last two are recovered panics
     finish();
     for (const RE2* variable : {&number, &padding}) RE2::GlobalReplace(&kind, *variable, "");
     open_ = {node_, fmt::format("{}:{}", file_, number_), printable(kind, 100)};

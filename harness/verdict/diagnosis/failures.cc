@@ -23,14 +23,21 @@ CheckKind check_of(const Violation& violation) {
 bool quotes_alarm(const Violation& report, const Violation& alarm) {
   std::string_view text = alarm.lines.front();
   text = text.substr(text.starts_with("...") ? 3 : 0, 200);
-  return std::ranges::any_of(report.lines, [&](const std::string& line) {
-    return line.find(text) != std::string::npos || line_signature(line) == alarm.anomaly;
-  });
+  return report.anomaly == alarm.anomaly || std::ranges::any_of(report.lines, [&](const std::string& line) {
+           return line.find(text) != std::string::npos || line_signature(line) == alarm.anomaly;
+         });
 }
 
 bool is_of_lost_key(const checker::Finding& finding, const RunStages& stages) {
   return finding.witness && stages.read_back &&
          std::ranges::count(stages.read_back->lost_keys, finding.witness->key) > 0;
+}
+
+// A cluster that served again after a crash has survived it.
+bool is_during(const Violation& outage, std::chrono::nanoseconds time) {
+  constexpr std::chrono::seconds margin(1);
+  return outage.moments.size() != 2 ||
+         (outage.moments[0].time - margin <= time && time <= outage.moments[1].time + margin);
 }
 
 // A minority of crashed followers explains only why those nodes do not serve.
@@ -66,7 +73,8 @@ bool follows_from(const Violation& effect, const Violation& cause, const RunStag
     return of_effect == steps && cause.finding.verdict == Verdict::invalid &&
            (of_cause == operations || of_cause == status || of_cause == raft);
   if (!is_outage(effect.finding) && of_effect != operations) return false;  // a stalled watch is an outage here
-  if (of_cause == exits) return crash_explains_outage(cause, of_effect, stages);
+  if (of_cause == exits)
+    return is_during(effect, cause.time.value()) && crash_explains_outage(cause, of_effect, stages);
   if (!is_outage(cause.finding) || of_effect == liveness) return false;
   return of_cause == liveness || of_cause == final_write || of_effect == steps;
 }

@@ -116,6 +116,18 @@ TEST(Failures, IncludeAnOutageThatAMinorityOfCrashedFollowersCannotExplain) {
   }
 }
 
+TEST(Failures, IncludeAnOutageThatBeganLongAfterACrash) {
+  for (const auto& [crashed, failures] : {std::pair(1s, 2U), std::pair(4s, 1U), std::pair(12s, 2U)}) {
+    const std::vector<NodeExit> exits{panic_at(crashed, "nil map")};
+    Violations violations{{"exits", crashes_among(exits, exits)},
+                          {"availability", {{.finding = stalled("availability"), .moments = {{4s}, {9s}}}}}};
+    Results results;
+    results.findings = {stalled("availability"), stalled("exits")};
+    add_failures(results, violations, {}, {});
+    EXPECT_EQ(results.failures.size(), failures) << crashed.count();
+  }
+}
+
 TEST(Failures, ThatAreKnownComeLast) {
   const FailedRun run{{read_of_nil()}, {panic_at(5s, "nil map")}};
   EXPECT_EQ(names_of_failures(run, {"linearizable/*"}), "exits/panic-nil-map linearizable/stale-read");

@@ -1,6 +1,7 @@
 #include "harness/verdict/diagnosis/fingerprint.h"
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <cctype>
 #include <iterator>
 #include <string_view>
@@ -179,16 +180,28 @@ std::vector<Violation> crashes_among(const std::vector<NodeExit>& exits, const s
   return crashes;
 }
 
-std::vector<Violation> alarms_in(const Finding& finding) {
+std::vector<Violation> alarms_in(const Finding& finding, const std::vector<std::string>& signatures) {
   std::vector<Violation> alarms;
   for (const std::string& detail : finding.details) {  // FILE:LINE: TEXT
     const std::string text = detail.substr(detail.find(' ') + 1);
     alarms.push_back({.finding = {finding.check, finding.verdict, alarms.empty() ? finding.summary : detail},
-                      .anomaly = line_signature(text),
+                      .anomaly = signatures.empty() ? line_signature(text) : signatures.at(alarms.size()),
                       .former_anomaly = stable_words(detail, longest_former_anomaly),
                       .lines = {text}});
   }
   return alarms;
+}
+
+void call_it_lost_write(Finding& finding) {
+  boost::replace_first(finding.summary, "stale read", "lost write");
+  boost::replace_first(finding.witness->explanation, "Stale read", "Lost write");
+  boost::replace_first(finding.witness->explanation, "The stale read", "The read");
+}
+
+void call_it_lost_write(Violation& violation) {
+  if (violation.anomaly != stale_read_anomaly) return;
+  violation.anomaly = lost_write_anomaly;
+  call_it_lost_write(violation.finding);
 }
 
 std::string fingerprint_of(const std::string& check, const std::string& anomaly, nanoseconds time,

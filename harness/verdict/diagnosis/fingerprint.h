@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "harness/record/events/fault_spans.h"
+#include "harness/record/events/history_digest.h"
 #include "harness/record/results/results.h"
 #include "harness/record/results/role_history.h"
 
@@ -29,9 +30,10 @@ struct Violation {
   // As versions up to 0.3.0 named it. `known` files may list that name, so its rules must not change.
   std::string former_anomaly{};
   std::optional<std::chrono::nanoseconds> time{};
-  std::string node{};                // that a crash or a sanitizer has ended; empty: none
-  std::vector<std::string> lines{};  // what the node logged about it
-  bool was_follower = false;         // another node was the last to lead before the crash
+  std::string node{};                    // that a crash or a sanitizer has ended; empty: none
+  std::vector<std::string> lines{};      // what the node logged about it
+  bool was_follower = false;             // another node was the last to lead before the crash
+  std::vector<FailureMoment> moments{};  // when an outage began and ended
 };
 using Violations = std::map<std::string, std::vector<Violation>>;  // by check
 
@@ -43,7 +45,11 @@ Violation violation_in(const checker::Finding& finding, const std::string& anoma
 // `recorded` has the same exits with the lines of the history (crash_lines.h).
 std::vector<Violation> crashes_among(const std::vector<NodeExit>& exits, const std::vector<NodeExit>& recorded,
                                      const RoleHistory& roles = {});
-std::vector<Violation> alarms_in(const checker::Finding& finding);
+// `signatures` has one for each detail, or none.
+std::vector<Violation> alarms_in(const checker::Finding& finding, const std::vector<std::string>& signatures = {});
+// For a stale read that has proved to be one.
+void call_it_lost_write(checker::Finding& finding);
+void call_it_lost_write(Violation& violation);
 
 std::string fingerprint_of(const std::string& check, const std::string& anomaly, std::chrono::nanoseconds time,
                            const std::vector<FaultSpan>& faults);
