@@ -21,7 +21,7 @@
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/script/names.h"
 #include "harness/spec/script/scenario.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/pace.h"
 #include "harness/text/quantities.h"

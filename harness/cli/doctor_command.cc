@@ -16,7 +16,7 @@
 #include "harness/cluster/sandbox/sandbox.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/program.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 
 namespace ordeal::harness {
 namespace {

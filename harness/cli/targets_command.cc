@@ -15,7 +15,7 @@
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/schema/config_error.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/target.h"
 #include "harness/study/next_step.h"
 #include "harness/study/target/check_target.h"

@@ -13,7 +13,7 @@
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/script/scenario.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "nemesis/plan/schedule.h"
 
 namespace ordeal::harness {

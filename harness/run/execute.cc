@@ -18,7 +18,7 @@
 #include "harness/run/sandboxed_run.h"
 #include "harness/run/simulated_run.h"
 #include "harness/spec/schema/shell_word.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/text/quantities.h"
 #include "os/log.h"
 

@@ -15,7 +15,7 @@ harness_library(spec
     schema/path_setting.cc schema/plain_text.cc schema/reader.cc schema/shape.cc schema/suggestion.cc schema/units.cc
     script/compile.cc script/condition.cc script/fault_syntax.cc script/inference.cc script/names.cc script/parse.cc
     script/step_syntax.cc
-    target/abilities.cc target/access_section.cc target/capture_section.cc target/client_abilities.cc
+    target/capabilities.cc target/access_section.cc target/capture_section.cc target/client_abilities.cc
     target/image_section.cc target/limits_section.cc target/loopback_section.cc target/members_section.cc
     target/pace.cc target/probe_section.cc target/protocol.cc target/raft_events_section.cc
     target/actions_section.cc target/roles.cc target/roles_section.cc

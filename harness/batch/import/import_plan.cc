@@ -21,7 +21,7 @@
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/units.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/pace.h"
 #include "os/log.h"

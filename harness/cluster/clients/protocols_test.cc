@@ -11,7 +11,7 @@
 #include "harness/cluster/probes/node_probe.h"
 #include "harness/cluster/protocols/resp.h"
 #include "harness/cluster/testing/scripted_server.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/templates_section.h"
 #include "os/process.h"

@@ -5,7 +5,7 @@
 #include <sys/socket.h>
 
 #include "harness/cluster/probes/probe_cache.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "nemesis/inject/clock/clock_patch.h"
 #include "nemesis/inject/disk/disk_filter.h"
 #include "nemesis/inject/network/ipv4_packet.h"

@@ -16,7 +16,7 @@
 #include <algorithm>
 
 #include "harness/run/executor/executor.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/text/quantities.h"
 

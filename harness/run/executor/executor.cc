@@ -10,7 +10,7 @@
 #include "harness/run/executor/step_words.h"
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/script/scenario.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 
 namespace ordeal::harness {
 

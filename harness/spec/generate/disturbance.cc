@@ -6,7 +6,7 @@
 
 #include "harness/spec/plan/event_section.h"
 #include "harness/spec/script/syntax.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 
 namespace ordeal::harness::generate {
 namespace {

@@ -9,7 +9,7 @@
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/script/scenario.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/pace.h"
 #include "nemesis/plan/draw.h"
 

@@ -8,7 +8,7 @@
 #include "harness/spec/plan/open_choices.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/script/scenario.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 
 namespace ordeal::harness::generate {

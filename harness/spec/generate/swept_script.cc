@@ -6,7 +6,7 @@
 #include "harness/spec/generate/builder.h"
 #include "harness/spec/script/names.h"
 #include "harness/spec/script/scenario.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/pace.h"
 #include "nemesis/plan/voting_group.h"
 

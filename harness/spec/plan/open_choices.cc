@@ -11,7 +11,7 @@
 #include "harness/spec/plan/consistency_section.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/suggestion.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/pace.h"
 #include "nemesis/plan/draw.h"

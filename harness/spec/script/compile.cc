@@ -11,7 +11,7 @@
 #include "harness/spec/script/inference.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "harness/spec/script/scenario.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/pace.h"
 

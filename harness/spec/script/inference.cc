@@ -4,7 +4,7 @@
 
 #include "harness/spec/plan/event_section.h"
 #include "harness/spec/script/scenario.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "nemesis/plan/targets.h"
 
 namespace ordeal::harness::script {

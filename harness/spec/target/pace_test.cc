@@ -4,7 +4,7 @@
 
 #include "harness/spec/plan/open_choices.h"
 #include "harness/spec/plan/plan_sections.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/limits_section.h"
 #include "harness/spec/testing/refusal.h"
 #include "nemesis/plan/swarm.h"

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "harness/spec/schema/config_error.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/target.h"
 #include "harness/spec/target/target_variables.h"
 

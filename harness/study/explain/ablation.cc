@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/spec/script/names.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/study/shrink/fault_steps.h"
 

@@ -13,7 +13,7 @@
 #include "harness/record/events/operations.h"
 #include "harness/run/executor/fault_driver.h"
 #include "harness/run/load/cluster_recovery.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/study/target/check_probes.h"
 #include "harness/text/quantities.h"
 #include "nemesis/plan/schedule.h"

@@ -10,7 +10,7 @@
 
 #include "harness/record/events/operations.h"
 #include "harness/spec/schema/units.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/text/quantities.h"
 

@@ -13,7 +13,7 @@
 #include "harness/cluster/probes/reported_status.h"
 #include "harness/cluster/probes/target_control.h"
 #include "harness/record/redaction/printable.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/study/target/cluster_client.h"
 
 namespace ordeal::harness {

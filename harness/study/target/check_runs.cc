@@ -6,7 +6,7 @@
 #include "harness/batch/import/test_importer.h"
 #include "harness/batch/run_batch.h"
 #include "harness/record/directory/simulation_file.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {

@@ -19,7 +19,7 @@
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/guarded_sandbox.h"
 #include "harness/spec/plan/plan.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/loopback_section.h"
 #include "harness/study/target/check_faults.h"
 #include "harness/study/target/check_operations.h"

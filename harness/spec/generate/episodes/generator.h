@@ -17,7 +17,7 @@
 #include "harness/spec/generate/builder.h"
 #include "harness/spec/generate/profile.h"
 #include "harness/spec/generate/swept_script.h"
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/target.h"
 #include "nemesis/plan/draw.h"
 #include "nemesis/plan/voting_group.h"

@@ -1,4 +1,4 @@
-#include "harness/spec/target/abilities.h"
+#include "harness/spec/target/capabilities.h"
 
 #include <fmt/format.h>
 
