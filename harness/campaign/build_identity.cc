@@ -79,14 +79,12 @@ std::set<std::pair<std::string, std::string>> read_identity(const fs::path& reco
 }
 
 // A run opens only the commands that it chooses.
-std::string hash_of_commands(const TestSpec& test) {
+std::string hash_of_commands(const std::vector<TestCommand>& commands) {
   std::string hashes;
-  for (const TestTemplate& commands : test_templates(test)) {
-    for (const TestCommand& command : commands) {
-      hashes += command.name;
-      for (const std::string& argument : command.arguments) {
-        if (argument.starts_with('/')) hashes += hash_if_present(argument);
-      }
+  for (const TestCommand& command : commands) {
+    hashes += command.name;
+    for (const std::string& argument : command.arguments) {
+      if (argument.starts_with('/')) hashes += hash_if_present(argument);
     }
   }
   return sha256_of_text(hashes);
@@ -111,8 +109,8 @@ BuildIdentity::BuildIdentity(const Test& test)
   }
   for (const OwnImage& image : own_images(test.target.target))
     declared_["the image " + fs::path(image.path).filename().string()] += load_image(image.path, image.spec).sha256;
-  if (const auto& commands = test.target.target.test; commands && !commands->image)
-    declared_["a test command"] = hash_of_commands(*commands);
+  if (const auto commands = test_commands(test.target.target); !commands.empty())
+    declared_["a test command"] = hash_of_commands(commands);
   if (!has_image_) return;
   for (const auto& [inside, outside] : test.target.target.image->mounts)
     declared_["the mount " + inside] = hash_if_present(outside);

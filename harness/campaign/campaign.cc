@@ -12,6 +12,7 @@
 #include "harness/spec/schema/path_setting.h"
 #include "harness/spec/schema/suggestion.h"
 #include "harness/spec/schema/units.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
@@ -45,7 +46,7 @@ double share_of(const Setting& setting) {
 void add_scenarios(const Setting& setting, const CampaignPlan& entry, const fs::path& folder,
                    std::vector<CampaignPlan>& plans) {
   const std::string_view name = current_name(AliasScope::scenario_name, "", setting.node.text);
-  if (is_generated_scenario(name) || name == sweep_scenario) {
+  if (!source_named(name).name.empty()) {
     // The name stays as written, so that it matches the runs that are already in the store.
     plans.push_back({.name = setting.node.text,
                      .file = name,
@@ -77,7 +78,7 @@ void add_each_fault(const CampaignPlan& plan, const fs::path& configs, std::vect
   const Target target = load_target(loaded.target, configs);
   std::vector<std::string_view> kinds;
   nemesis::FaultKinds::for_each([&]<typename Spec>(std::type_identity<Spec>) {
-    if (offers(target, {Spec{}})) kinds.push_back(Spec::Fault::name);
+    if (Capabilities(target).can({Spec{}})) kinds.push_back(Spec::Fault::name);
   });
   for (const std::string_view kind : kinds) {
     CampaignPlan& alone = plans.emplace_back(plan);

@@ -21,10 +21,9 @@
 #include "harness/batch/run_spec.h"
 #include "harness/campaign/build_identity.h"
 #include "harness/campaign/run_profile.h"
+#include "harness/spec/generate/run_source.h"
 
 namespace ordeal::harness {
-
-inline constexpr std::string_view sweep_scenario = "sweep";  // each of its runs is the next attempt of a sweep
 
 // How a plan runs on one build.
 struct PlanFit {
@@ -37,7 +36,7 @@ struct PlanFit {
 
 struct CampaignPlan {
   std::string name{};            // its name in tables
-  std::filesystem::path file{};  // of the plan or scenario; or the name of a generator, or sweep_scenario
+  std::filesystem::path file{};  // of the plan or scenario; or the name of a RunSource
   bool is_scenario = false;
   double weight = 1;                                       // how often it comes, relative to the others
   double share = 0;                                        // of the CPU time (cpu_shares.h); 0: only the weight counts
@@ -45,6 +44,8 @@ struct CampaignPlan {
   int times = 0;                                           // no more than so often on each build; 0: without an end
   std::chrono::nanoseconds timeout = RunLimits().timeout;  // of a generated script, on the slowest build
   std::map<std::size_t, PlanFit> fits{};                   // by build; parse_campaign() leaves it empty
+
+  const RunSource& source() const { return source_named(file.native()); }
 };
 
 struct KeepRules {

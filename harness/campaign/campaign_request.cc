@@ -25,7 +25,7 @@ void leave_out(const std::vector<std::string>& names, Campaign& campaign) {
       return current_name(AliasScope::scenario_name, "", one.name) == current_name(AliasScope::scenario_name, "", name);
     });
     if (plan == campaign.plans.end()) {
-      if (name == varied_scenario) continue;  // the shipped campaigns of released versions have it
+      if (source_named(name).is_released_alias) continue;
       std::vector<std::string_view> known;
       for (const CampaignPlan& one : campaign.plans) known.emplace_back(one.name);
       throw ConfigError(fmt::format("--without {}: the campaign has no plan or scenario with this name; {}", name,
@@ -83,7 +83,7 @@ Campaign load_campaign(const CampaignRequest& flags) {
   if (flags.deterministic || flags.real_time) campaign.mixes_modes = false;
   if (flags.real_time) {
     campaign.deterministic = false;
-    std::erase_if(campaign.plans, [](const CampaignPlan& plan) { return plan.file == sweep_scenario; });
+    std::erase_if(campaign.plans, [](const CampaignPlan& plan) { return plan.source().is_sweep; });
     if (campaign.plans.empty())
       throw ConfigError("--real-time: the campaign has only a sweep, which needs deterministic mode");
   }

@@ -182,7 +182,7 @@ std::vector<AuxiliaryRun> prepare_builds(Campaign& campaign, const CampaignOptio
 }
 
 void print_run(const RunRow& run) {
-  if (run.plan == sweep_scenario && run.outcome == RunStatus::passed) return;  // there are thousands
+  if (source_named(run.plan).is_sweep && run.outcome == RunStatus::passed) return;  // there are thousands
   std::string detail = is_conclusive(run.outcome) ? "" : run.why;
   for (const RunFailure& failure : run.failures)
     detail += (detail.empty() ? "" : ", ") + failure.fingerprint + (failure.is_known ? " (known)" : "");

@@ -15,14 +15,13 @@
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/generate/best_addition.h"
-#include "harness/spec/generate/growth_script.h"
 #include "harness/spec/generate/random_script.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
+#include "harness/spec/script/fit.h"
 #include "harness/spec/script/names.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/spec/target/capabilities.h"
-#include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/pace.h"
 #include "harness/text/quantities.h"
 #include "harness/verdict/diagnosis/symptom.h"
@@ -32,11 +31,11 @@ namespace {
 
 std::chrono::nanoseconds generated_timeout(const CampaignPlan& plan, const Target& target) {
   const Pace pace = pace_of(target);
-  if (plan.file == growth_scenario)  // up to 72 cycles of several elections each
+  if (plan.source().measures_growth)  // up to 72 cycles of several elections each
     return pace.stretch(std::chrono::minutes(30)) + 300 * pace.extra_outage + target.growth.released_within;
   // Any other generated script restarts nodes dozens of times.
   return pace.stretch(RunLimits().timeout) + 100 * pace.extra_outage + 100 * pace.request_timeout({}) +
-         (target.test ? 3 * target.test->within : std::chrono::seconds(0));
+         3 * command_time_limit(target);
 }
 
 std::vector<script::Scenario> load_shipped_scenarios(const Target& target) {
@@ -45,48 +44,47 @@ std::vector<script::Scenario> load_shipped_scenarios(const Target& target) {
   return all;
 }
 
-// Why the target's declarations leave nothing of a plan; empty: something is left.
-std::string why_plan_excluded(const Plan& plan, const Target& target) {
-  const auto& faults = plan.nemesis.faults;
-  const auto is_allowed = [&](const nemesis::FaultSpec& fault) { return why_excluded(fault, target).empty(); };
-  if (!faults.empty() && std::ranges::none_of(faults, is_allowed)) return why_excluded(faults.front(), target);
-  return plan.any_workload ? "" : why_excluded(plan.workload, target);
+// Why nothing is left of a plan without what is ruled out in this way; empty: something is left.
+std::string why_ruled_out(const CampaignPlan& entry, const Capabilities& capabilities, Lack::Kind kind) {
+  script::Script script{.settings = load_plan(entry.file, entry.set)};
+  for (const script::Obstacle& obstacle : fit(script, capabilities, {.faults = true}).obstacles) {
+    if (obstacle.lack.kind == kind && (!obstacle.setting.empty() || !script.settings.any_workload))
+      return obstacle.text;
+  }
+  return "";
 }
 
-// The files of the shipped scenarios that the target does not support, and the generated ones that cannot run.
-std::set<std::filesystem::path> unsupported_scenarios(const Target& target,
+// The files of the shipped scenarios that cannot run, and the names of the other sources that cannot.
+std::set<std::filesystem::path> unsupported_scenarios(const Capabilities& capabilities,
                                                       const std::vector<script::Scenario>& shipped) {
   std::set<std::filesystem::path> files;
   for (const script::Scenario& scenario : shipped) {
-    if (!script::compile(scenario, target).unsupported.empty())
+    if (!script::compile(scenario, capabilities).unsupported.empty())
       files.insert(config_directory() / "scenarios" / (scenario.script.settings.name + ".yaml"));
   }
-  if (!script::compile({generate::random_script(0, target)}, target).unsupported.empty())
-    files.insert({random_scenario, varied_scenario, theme_scenario, storm_scenario, sweep_scenario});
-  if (!script::compile({generate::growth_script(0, target)}, target).unsupported.empty())
-    files.emplace(growth_scenario);
-  if (target.test) files.emplace(sweep_scenario);
+  for (const RunSource& source : run_sources()) {
+    const auto generator = source.measures_growth ? source.generate : generate::random_script;
+    if (!script::compile({generator(0, capabilities)}, capabilities).unsupported.empty() ||
+        (source.is_sweep && !capabilities.can(Capability::send_requests)))
+      files.emplace(source.name);
+  }
   return files;
 }
 
 // Removes the shipped plans and scenarios that this machine cannot run. Those of the user fail with the reason.
 void leave_out_unavailable(Campaign& campaign, const std::function<void(const std::string&)>& print) {
   if (machine_gaps().empty()) return;
-  Target target = load_target(campaign.builds.front().target.empty() ? Plan().target : campaign.builds.front().target,
-                              config_directory());
+  const Target target = load_target(
+      campaign.builds.front().target.empty() ? Plan().target : campaign.builds.front().target, config_directory());
+  const Capabilities here(target, {machine_gaps()});
   const std::vector<script::Scenario> shipped = load_shipped_scenarios(target);
-  const std::set<std::filesystem::path> never_supported = unsupported_scenarios(target, shipped);
-  target.gaps = machine_gaps();
-  const std::set<std::filesystem::path> unsupported = unsupported_scenarios(target, shipped);
-  const auto is_unavailable = [&](const nemesis::FaultSpec& fault) {
-    return !why_unavailable(fault, target.gaps).empty();
-  };
+  const std::set<std::filesystem::path> never_supported = unsupported_scenarios(target, shipped),
+                                        unsupported = unsupported_scenarios(here, shipped);
   std::vector<CampaignPlan> kept = campaign.plans;
   const std::size_t left_out = std::erase_if(kept, [&](const CampaignPlan& entry) {
     if (entry.is_scenario) return unsupported.contains(entry.file) && !never_supported.contains(entry.file);
-    const Plan plan = load_plan(entry.file, entry.set);
-    return is_shipped(entry.file) && plan.hosts.empty() && !plan.nemesis.faults.empty() &&
-           std::ranges::all_of(plan.nemesis.faults, is_unavailable);
+    return is_shipped(entry.file) && load_plan(entry.file, entry.set).hosts.empty() &&
+           !why_ruled_out(entry, here, Lack::Kind::machine).empty();
   });
   if (left_out == 0 || kept.empty()) return;
   campaign.plans = std::move(kept);
@@ -113,12 +111,12 @@ script::Script with_all_responses(script::Script open) {
 // A short simulated test, and its counterpart in real time.
 std::pair<Test, Test> trial_tests(const Test& sample) {
   const Target& target = sample.target.target;
-  if (!target.test) {
-    const SweepSubject subject{sample, generate::short_scripts(0, target)};
+  if (sends_requests(target)) {
+    const SweepSubject subject{sample, generate::short_scripts(0, sample.capabilities())};
     return {subject.test_of({0, {generate::survey_of(nemesis::EventKind::thread)}}),
             with_script(sample, with_all_responses(subject.scripts.front().script))};
   }
-  const Test real = with_script(sample, generate::random_script(0, target));
+  const Test real = with_script(sample, generate::random_script(0, sample.capabilities()));
   Test simulated = real;
   simulated.clock.is_simulated = true;
   return {simulated, real};
@@ -158,7 +156,7 @@ SimulationTrial simulate_briefly(const TestSource& source, const std::filesystem
 
 TestRequest request_of(const Campaign& campaign, const CampaignPlan& plan, const BuildRecipe& build) {
   return {.format = plan.is_scenario ? TestFormat::scenario : TestFormat::plan,
-          .name = plan.file == sweep_scenario ? std::string(random_scenario) : plan.file.string(),
+          .name = plan.source().is_sweep ? "random" : plan.file.string(),
           .target = build.target,
           .seed = 1,
           .overrides = plan.set,
@@ -196,7 +194,7 @@ void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::
 SimulationTrial try_simulation(Campaign& campaign, std::size_t build, const std::filesystem::path& directory) {
   std::optional<SimulationTrial> trial;
   for (CampaignPlan& plan : campaign.plans) {
-    if (plan.file != sweep_scenario && !(campaign.mixes_modes && plan.is_scenario)) continue;
+    if (!plan.source().is_sweep && !(campaign.mixes_modes && plan.is_scenario)) continue;
     PlanFit& fit = plan.fits.at(build);
     if (!trial) trial = campaign.deterministic ? SimulationTrial() : simulate_briefly(fit.source, directory);
     fit.can_simulate = trial->can_simulate;
@@ -205,7 +203,7 @@ SimulationTrial try_simulation(Campaign& campaign, std::size_t build, const std:
 }
 
 void leave_out_unsupported(Campaign& campaign, const std::function<void(const std::string&)>& print) {
-  const auto is_growth = [](const CampaignPlan& plan) { return plan.file == growth_scenario; };
+  const auto is_growth = [](const CampaignPlan& plan) { return plan.source().measures_growth; };
   if (campaign.deterministic && std::erase_if(campaign.plans, is_growth) > 0) {
     if (campaign.plans.empty()) throw ConfigError("the scenario growth needs real time; remove --deterministic");
     print("skipping the scenario growth, which needs real time");
@@ -222,15 +220,14 @@ void leave_out_unsupported(Campaign& campaign, const std::function<void(const st
     ask_adapter(target);
     const std::vector<script::Scenario> shipped = load_shipped_scenarios(target);
     for (const std::filesystem::path& file : unsupported_scenarios(target, shipped)) ++refusals[file];
-    if (target.test) continue;  // no key would let the shipped scenarios run
+    if (!sends_requests(target)) continue;  // no key would let the shipped scenarios run
     if (const std::string hint = generate::best_addition(target, shipped); !hint.empty()) print("hint: " + hint);
   }
   std::erase_if(campaign.plans, [&](const CampaignPlan& entry) {
     if (entry.is_scenario) return false;
-    const Plan plan = load_plan(entry.file, entry.set);
-    if (std::ranges::any_of(loaded, [&](const Target& one) { return why_plan_excluded(plan, one).empty(); }))
-      return false;
-    print(fmt::format("skipping the plan {}: {}", entry.name, why_plan_excluded(plan, loaded.front())));
+    const auto why = [&](const Target& target) { return why_ruled_out(entry, target, Lack::Kind::excluded); };
+    if (std::ranges::count(loaded, "", why) > 0) return false;
+    print(fmt::format("skipping the plan {}: {}", entry.name, why(loaded.front())));
     return true;
   });
   const std::size_t left_out =

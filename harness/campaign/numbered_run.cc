@@ -83,7 +83,7 @@ std::optional<NumberedRun> numbered_run(const Campaign& campaign, std::uint64_t 
   if (!turn) return std::nullopt;
   run.plan = turn->plan;
   run.seed = draw.next_seed();
-  if (is_cycling_scenario(campaign.plans[run.plan].file.native())) {
+  if (campaign.plans[run.plan].source().is_search) {
     run.seed = nemesis::Draw(campaign_seed - odd * (run.plan + 1)).next_seed() / 2 + turn->before;
   }
   return run;
@@ -111,8 +111,9 @@ std::vector<std::string> entries_in(const std::string& definition) {
 }
 
 bool defines_search(const std::string& definition) {
-  return std::ranges::any_of(std::array{random_scenario, theme_scenario, storm_scenario}, [&](std::string_view name) {
-    return definition.find(fmt::format("; {} ", name), definition.find("; seeds []")) != std::string::npos;
+  return std::ranges::any_of(run_sources(), [&](const RunSource& source) {
+    return source.is_search &&
+           definition.find(fmt::format("; {} ", source.name), definition.find("; seeds []")) != std::string::npos;
   });
 }
 

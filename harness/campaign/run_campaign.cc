@@ -109,7 +109,7 @@ class LocalCampaign {
                             .started = utc_text(std::chrono::system_clock::now()),
                             .folder = fmt::format("{}/{:05}", row_.folder, run.number)};
     RunSpec spec = scheduler_.start(left, reserved_);
-    if (campaign_.plans[run.plan].file == sweep_scenario) running_[run.number].seed = spec.test.seed();
+    if (campaign_.plans[run.plan].source().is_sweep) running_[run.number].seed = spec.test.seed();
     spec.test.known = options_.known;
     coverage_.prepare(run.build, spec);
     spec.directory = fs::absolute(options_.store) / running_[run.number].folder;
@@ -141,8 +141,7 @@ class LocalCampaign {
 
   // False: the run needs the simulator, as when it stalls a thread.
   bool repeat_in_real_time(RunSpec run, const RunOutcome& outcome) try {
-    require_points(run.test.script, /*is_simulated=*/false);
-    require_machine_for(run.test.script);
+    require_venue(run.test.script, run.test.target.target, /*is_simulated=*/false);
     options_.say(fmt::format("repeating run {} in real time, because its simulation did not finish: {}", run.id,
                              outcome.reason));
     scheduler_.move_to_real_time(run.id);
@@ -176,7 +175,7 @@ class LocalCampaign {
     RunRow row = std::move(running_.extract(run.id).mapped());
     if (fs::exists(run.directory)) row.workload = workloads::name_of(run.test.settings().workload);
     const Behaviors behaviors = coverage_.collect(numbered.build, run.directory);
-    if (passed && row.plan == sweep_scenario) fs::remove_all(run.directory);
+    if (passed && source_named(row.plan).is_sweep) fs::remove_all(run.directory);
     if (outcome.results) ++checked_;
     if (!options_.scratch.empty()) move_to_store(run.directory, options_.store / row.folder);
     row = ledger_.add(row, outcome, behaviors);

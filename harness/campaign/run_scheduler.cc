@@ -45,7 +45,7 @@ RunScheduler::RunScheduler(const Campaign& campaign, SchedulerOptions options, c
 const ScheduledRun* RunScheduler::peek(std::uint64_t spare_bytes) {
   // Without another endless plan, a sweep that waits or is complete would skip numbers forever.
   constexpr int max_skipped = 1000;
-  const auto is_endless = [](const CampaignPlan& plan) { return plan.times == 0 && plan.file != sweep_scenario; };
+  const auto is_endless = [](const CampaignPlan& plan) { return plan.times == 0 && !plan.source().is_sweep; };
   const std::uint64_t first_number = next_number_;
   for (int skipped = 0; queue_.empty(); next_number_ += campaign_.builds.size()) {
     if (!options_.shard.has(next_number_, campaign_.builds.size())) continue;
@@ -148,7 +148,7 @@ ScheduledRun RunScheduler::profiled(const NumberedRun& run) const {
   RunProfile profile = plan.fits.contains(run.build) ? plan.fits.at(run.build).profile(run.seed) : RunProfile();
   if (!campaign_.seeds.empty() || plan.times > 0) profile.features.clear();
   // The author of a file has chosen its size, and its weight in the campaign.
-  if (!is_generated_scenario(plan.file.native()))
+  if (plan.source().generate == nullptr)
     profile = {.features = profile.features, .faults = profile.faults, .suits_simulation = profile.suits_simulation};
   return {run, std::move(profile)};
 }
@@ -214,7 +214,7 @@ RunSpec RunScheduler::spec_of(const ScheduledRun& next) const {
   // A generated script ends by itself at its time limit, so even an unexpectedly slow one is never taken for hung.
   const std::chrono::nanoseconds most = plan.timeout * (profile.is_long ? long_factor : 1);
   std::optional<std::chrono::nanoseconds> time_limit;
-  if (is_generated_scenario(plan.file.native()))
+  if (plan.source().generate != nullptr)
     time_limit = std::chrono::ceil<std::chrono::seconds>(std::max(min_time, std::min(left, most)));
   TestSource source = plan.fits.at(run.build).source;
   source.request.deterministic = is_simulated;

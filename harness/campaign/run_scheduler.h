@@ -93,7 +93,7 @@ class RunScheduler {
   Group with_seed(Group group, std::uint64_t seed) const;
   ScheduledRun profiled(const NumberedRun& run) const;
   std::optional<Objection> objection_to(const Group& group, double chance, std::uint64_t spare_bytes);
-  bool is_sweep(const NumberedRun& run) const { return campaign_.plans[run.plan].file == sweep_scenario; }
+  bool is_sweep(const NumberedRun& run) const { return campaign_.plans[run.plan].source().is_sweep; }
   bool should_simulate(const ScheduledRun& next);
   RunSpec spec_of(const ScheduledRun& next) const;
   bool has_slot_for(const RunProfile& profile) const;

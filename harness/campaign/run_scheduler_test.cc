@@ -186,7 +186,7 @@ TEST_F(ModelCampaign, GivesEachModeHalfOfTheTimeIfTheBuildCanBeSimulated) {
 
 TEST_F(ModelCampaign, EndsIfOnlyASweepIsLeftThatCannotRun) {
   campaign_.plans[0].times = 5;
-  campaign_.plans.push_back({.file = sweep_scenario, .weight = 10});
+  campaign_.plans.push_back({.file = "sweep", .weight = 10});
   EXPECT_EQ(execute(99).size(), 5U);
 }
 
@@ -238,7 +238,7 @@ TEST_F(SharedCampaign, GivesBuildsTheSameRunsAndRepeatsNoneInAnotherShardOrAfter
 }
 
 TEST_F(SharedCampaign, GivesASweepMoreOfALongerBudget) {
-  campaign_.plans = {{.share = 1}, {.file = sweep_scenario, .share = 1}};
+  campaign_.plans = {{.share = 1}, {.file = "sweep", .share = 1}};
   for (const auto& [budget, expected] : {std::pair(5min, 5), {10min, 20}, {20min, 50}, {480min, 50}}) {
     campaign_.budget = budget;
     CpuShares shares(campaign_);
@@ -253,7 +253,7 @@ TEST_F(SharedCampaign, GivesASweepMoreOfALongerBudget) {
 }
 
 TEST_F(SharedCampaign, GivesTheTurnsOfASweepThatCannotRunToTheOthers) {
-  campaign_.plans.push_back({.file = sweep_scenario, .share = 100});
+  campaign_.plans.push_back({.file = "sweep", .share = 100});
   EXPECT_EQ(execute(50).back().number, 50U);
 }
 

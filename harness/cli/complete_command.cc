@@ -17,6 +17,7 @@
 #include "harness/cli/subcommands.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/program.h"
+#include "harness/spec/generate/run_source.h"
 #include "harness/spec/schema/input_file.h"
 
 namespace ordeal::harness {
@@ -53,10 +54,9 @@ Choices campaigns() {
 Choices scenarios() {
   Choices choices = yaml_in({config_directory() / "scenarios"});
   choices.push_back({"all", "Run all shipped scenarios"});
-  choices.push_back({std::string(random_scenario), "Generate a scenario from the seed"});
-  choices.push_back({std::string(theme_scenario), "Generate a short race from the seed"});
-  choices.push_back({std::string(storm_scenario), "Generate dense, overlapping faults from the seed"});
-  choices.push_back({std::string(growth_scenario), "Repeat random faults and look for resource leaks"});
+  for (const RunSource& source : run_sources()) {
+    if (!source.description.empty()) choices.push_back({std::string(source.name), std::string(source.description)});
+  }
   choices.push_back({"list", "List the shipped scenarios"});
   return choices;
 }

@@ -43,7 +43,7 @@ int check_plans(const PlanFlags& flags) {
   const Test test = TestImporter().load(
       {.name = file, .binary = flags.binary, .seed = seed.value_or(1), .overrides = flags.overrides});
   setup_for(test.script, test.target.target, test.build);  // rejects a missing image or upgrade
-  if (test.settings().hosts.empty()) require_machine_for(test.script);
+  require_venue(test.script, test.target.target, std::nullopt);
   fmt::print("{}", to_yaml(seed ? test.settings() : plan));
   std::fflush(stdout);
   os::log_info(

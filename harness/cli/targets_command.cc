@@ -48,8 +48,8 @@ int check_target(const TargetsFlags& flags) {
   TargetCheck request;
   request.target = load_target(flags.target, config_directory());
   request.nodes = flags.nodes > 0 ? flags.nodes : std::clamp(3, request.target.nodes.least, request.target.nodes.most);
-  if (const std::string why = why_unsupported_size(request.nodes, 0, request.target); !why.empty()) {
-    throw ConfigError("--nodes: " + why);
+  if (const auto lack = Capabilities(request.target).lack_of(SizeNeed{request.nodes})) {
+    throw ConfigError("--nodes: " + lack->reason);
   }
   request.nodes = cluster_size(request.target, request.nodes);
   request.file = std::filesystem::absolute(find_target(flags.target, config_directory()));

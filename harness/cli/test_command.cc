@@ -18,6 +18,8 @@
 #include "harness/run/process/outlive_readers.h"
 #include "harness/run/process/program.h"
 #include "harness/run/run_outcome.h"
+#include "harness/spec/generate/random_script.h"
+#include "harness/spec/generate/run_source.h"
 #include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
@@ -74,12 +76,13 @@ int sweep_scenarios(const TestFlags& flags, const std::vector<std::string>& name
   for (const std::string& name : names) {
     TestRequest request = flags.request;
     request.name = name;
-    if (is_generated_scenario(name)) request.seed = request.seed.value_or(0);  // so that --resume finds the sweep
+    if (source_named(name).generate != nullptr)
+      request.seed = request.seed.value_or(0);  // so that --resume finds the sweep
     const Test& test = sweep.test = importer.load(request);
-    if (test.target.target.test)
+    if (!sends_requests(test.target.target))
       throw ConfigError(
           "--sweep needs ordeal's own requests, but the target file defines `test`; use `ordeal campaign general`");
-    if (name == random_scenario) {
+    if (source_named(name).generate == generate::random_script) {
       if (!request.overrides.empty()) throw ConfigError("--set: a sweep of `random` chooses its own settings");
       std::ranges::move(generate::short_scripts(test.seed(), test.target.target), std::back_inserter(sweep.scripts));
     } else if (test.unsupported.empty()) {
@@ -157,7 +160,9 @@ int run_scenarios(TestFlags flags, const std::vector<std::string>& names) {
         fmt::format("--without {}: no such scenario; {}", name, suggestion(name, {shipped.begin(), shipped.end()})));
   }
   flags.suite.may_skip = is_all && !flags.suite.is_matrix;
-  flags.request.is_in_suite = is_all || std::ranges::any_of(names, is_generated_scenario);
+  flags.request.is_in_suite = is_all || std::ranges::any_of(names, [](const std::string& name) {
+                                return source_named(name).generate != nullptr;
+                              });
   return run_with_table(flags, is_all ? shipped_scenarios(flags.request.without) : names);
 }
 

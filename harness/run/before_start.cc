@@ -12,9 +12,11 @@
 #include "harness/cluster/sandbox/isolation.h"
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/spec/script/fit.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/spec/target/capabilities.h"
 #include "nemesis/plan/schedule.h"
+#include "simulator/supervisor/simulate.h"
 
 namespace ordeal::harness {
 namespace {
@@ -52,21 +54,9 @@ std::set<std::string> nodes_named_by(const nemesis::ScheduledFault& fault) {
   return nodes;
 }
 
-std::string_view key_that_needs_sandbox(const Target& target) {
-  if (target.image) return "image";
-  if (!target.roles.empty()) return "roles";
-  if (!target.loopback.ports.empty()) return "loopback";
-  if (target.test) return "test";
-  return std::ranges::all_of(target.actions, [](const auto& action) { return action.second.exits.empty(); }) ? ""
-                                                                                                             : "exits";
-}
-
 }  // namespace
 
 NodeSetup setup_for(const script::Script& script, const Target& target, const std::filesystem::path& binary) {
-  if (const std::string_view key = key_that_needs_sandbox(target); !script.settings.hosts.empty() && !key.empty())
-    throw ConfigError(
-        fmt::format("target {}: `{}` works only in the sandbox on this machine; remove `hosts`", target.name, key));
   for (const OwnImage& image : own_images(target)) load_image(image.path, image.spec);  // unpacks it before the run
   const nemesis::NemesisSpec faults = possible_faults(script);
   NodeSetup setup{.binaries = {binary}, .arguments = script.arguments, .join_arguments = script.join_arguments};
@@ -88,17 +78,6 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
   }
   setup.binaries.insert(setup.binaries.begin(), *other);
   return setup;
-}
-
-void require_points(const script::Script& script, bool is_simulated) {
-  const nemesis::NemesisSpec faults = possible_faults(script);
-  for (const auto& kind : words(nemesis::EventKind{})) {
-    if (!is_point(kind.value) || !waits_for(faults, kind.value)) continue;
-    if (!script.settings.hosts.empty())
-      throw ConfigError(fmt::format("the event `{}` works only on this machine; remove `hosts`", kind.name));
-    if (kind.value == nemesis::EventKind::thread && !is_simulated)
-      throw ConfigError("the event `thread` cannot be seen in real time; run this test with --deterministic");
-  }
 }
 
 void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, const std::string& file) {
@@ -124,9 +103,18 @@ void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, co
   }
 }
 
-void require_machine_for(const script::Script& script) {
-  for (const nemesis::FaultSpec& fault : possible_faults(script).faults) {
-    if (const std::string why = why_unavailable(fault, machine_gaps()); !why.empty()) throw std::runtime_error(why);
+void require_venue(script::Script script, const Target& target, std::optional<bool> is_simulated) {
+  Venue venue{.is_simulated = is_simulated, .is_on_hosts = !script.settings.hosts.empty()};
+  if (is_simulated != true) {
+    if (!venue.is_on_hosts) venue.gaps = machine_gaps();  // each host checks its own
+  } else if (const std::string why = simulator::why_unavailable(); !why.empty()) {
+    venue.gaps[Facility::simulator] = "deterministic mode is unavailable: " + why;
+  } else if (!why_no_namespaces().empty()) {
+    venue.gaps[Facility::simulator] = "deterministic mode needs namespaces: " + why_no_namespaces();
+  }
+  for (const script::Obstacle& obstacle : script::fit(script, {target, venue}).obstacles) {
+    if (obstacle.lack.kind == Lack::Kind::mode) throw ConfigError(obstacle.lack.reason);
+    if (obstacle.lack.kind == Lack::Kind::machine) throw std::runtime_error(obstacle.lack.reason);
   }
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
 
 #include "harness/cluster/hosts/node_setup.h"
@@ -20,13 +21,11 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
 // not have, or contains faults that the plan does not name, for which nothing would be prepared.
 void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, const std::string& file);
 
-// Throws std::runtime_error, with a hint, if this machine cannot inject one of the script's faults in real time.
-void require_machine_for(const script::Script& script);
+// Throws ConfigError if the script cannot run with this clock or on its hosts, and std::runtime_error if this machine
+// lacks something. Without `is_simulated`, it assumes real time, but accepts events that need a simulation.
+void require_venue(script::Script script, const Target& target, std::optional<bool> is_simulated);
 
 // Likewise for the agent on a host, which knows only the mechanisms.
 void require_mechanisms(const Mechanisms& mechanisms);
-
-// Throws ConfigError if the script waits for points that such a run cannot see.
-void require_points(const script::Script& script, bool is_simulated);
 
 }  // namespace ordeal::harness

@@ -32,6 +32,7 @@
 #include "harness/run/load/cluster_recovery.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/interruption.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/loopback_section.h"
 #include "harness/spec/target/pace.h"
 #include "harness/verdict/failure_evidence.h"
@@ -266,7 +267,7 @@ void ClusterSession::await_majority(const workloads::Operation& probe, checker::
 
 void ClusterSession::tell(const NodeRecovery& node) {
   recorder_.record(recovery_event(node));
-  if (!target_.test || node.excused.empty()) say(recovery_text(node));
+  if (sends_requests(target_) || node.excused.empty()) say(recovery_text(node));
   if (!has_duty(target_, node.node, &Role::serves)) return;
   if (node.after || (!node.excused.empty() && !cluster_.processes(node.node).empty()))
     recovered_.push_back({.node = node.node, .address = cluster_.endpoint(node.node)});

@@ -55,17 +55,14 @@ EndedRun attempt_test(const Test& test, const RunOptions& options) {
   const Plan& plan = test.settings();
   const Target& target = test.target.target;
   const bool simulates = test.clock.is_simulated;
-  if (simulates) require_simulation_of(test.script);
-  require_points(test.script, simulates);
+  require_venue(test.script, target, simulates);
   const NodeSetup setup =
       setup_for(simulates ? without_unscheduled_faults(test.script) : test.script, target, test.build);
   const SandboxNetwork network = !plan.hosts.empty() ? SandboxNetwork::of_machine
                                  : simulates         ? SandboxNetwork::own
                                                      : network_for(target, test.build);
-  const bool uses_this_machine = plan.hosts.empty() && !simulates;  // each host checks its own
-  if (uses_this_machine) require_machine_for(test.script);
   RunOrigin origin = origin_of(with_setup(target, plan, setup), test.build, test.command);
-  if (uses_this_machine) origin.missing = missing_features(machine_gaps());
+  if (plan.hosts.empty() && !simulates) origin.missing = missing_features(machine_gaps());
   add_credentials(credentials_of_document(parse_document(test.target.yaml, "target.yaml")));
   const Hosts hosts = connect_hosts(plan, test.target.yaml, setup);
   const RunDirectory folder = store_test(test, options);
@@ -106,7 +103,7 @@ RunOutcome EndedRun::outcome() const {
 EndedRun run_test(const Test& test, const RunOptions& options) {
   if (!test.unsupported.empty()) return {.exit_code = static_cast<int>(ExitCode::inconclusive)};
   if (const Target& target = test.target.target;
-      !target.test && (test.script.has_load || target.client.operations.empty())) {
+      sends_requests(target) && (test.script.has_load || target.client.operations.empty())) {
     if (const int code = try_adapter(target, test.settings().workload); code != 0) return {.exit_code = code};
   }
   EndedRun first = attempt_test(test, options);

@@ -13,6 +13,7 @@
 #include "harness/run/cluster_session.h"
 #include "harness/run/load/load.h"
 #include "harness/run/run_life.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/limits_section.h"
 #include "harness/spec/target/pace.h"
@@ -28,7 +29,7 @@ using namespace std::chrono_literals;
 workloads::WorkloadSpec calibration_workload(const Target& target) {
   workloads::WorkloadSpec workload = workloads::RegisterSpec{.read_share = 0, .cas_share = 0};
   workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) {
-    if (!why_unsupported(workload, target, 0).empty()) workload = Spec();
+    if (!Capabilities(target).can(LoadNeed{workload})) workload = Spec();
   });
   return workload;
 }

@@ -22,6 +22,7 @@
 #include "harness/run/process/failure.h"
 #include "harness/run/process/interruption.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/spec/target/capabilities.h"
 #include "os/log.h"
 #include "simulator/guest/guest.h"
 #include "simulator/model/random_stream.h"
@@ -146,21 +147,6 @@ std::map<std::string, std::string> simulated_environment() {
   return variables;
 }
 
-void require_simulation_of(const script::Script& script) {
-  if (!script.settings.hosts.empty())
-    throw ConfigError("--deterministic simulates all nodes on this machine; remove `hosts`");
-  if (std::ranges::any_of(script.steps,
-                          [](const auto& step) { return std::holds_alternative<script::Resources>(step.action); })) {
-    throw ConfigError(fmt::format(
-        "--deterministic: {} measures the use of resources, which differs between runs; run it in real time",
-        script.settings.name));
-  }
-  if (const std::string why = simulator::why_unavailable(); !why.empty())
-    throw std::runtime_error("deterministic mode is unavailable: " + why);
-  if (const std::string& why = why_no_namespaces(); !why.empty())
-    throw std::runtime_error("deterministic mode needs namespaces: " + why);
-}
-
 int run_simulated(const RunDirectory& folder, const Test& test, const SimulationRecord& start,
                   const SimulatedCluster& cluster) {
   using std::chrono::nanoseconds;
@@ -172,8 +158,8 @@ int run_simulated(const RunDirectory& folder, const Test& test, const Simulation
                              .trace = [&](const simulator::TraceEvent& event) { recorder.add(event); },
                              .finish = [&](bool was_disturbed) { recorder.finish(!was_disturbed); }};
   options.before_open = std::bind_front(&OpenedFiles::before_open, OpenedFiles(fixed_run_directory));
-  const std::optional<TestSpec>& commands = test.target.target.test;
-  if (commands) options.client_cpu_limit = commands->within;
+  const bool commands = !sends_requests(test.target.target);
+  if (commands) options.client_cpu_limit = command_time_limit(test.target.target);
   std::string refusal;
   options.refused = [&](std::uint16_t host, const std::string& what) {
     const std::string node = host > 0 ? fmt::format("n{}", host) : commands ? "a test command" : "the adapter";

@@ -11,9 +11,6 @@
 
 namespace ordeal::harness {
 
-// Throws ConfigError if the script needs what the simulator lacks, and std::runtime_error if there is no simulator.
-void require_simulation_of(const script::Script& script);
-
 std::map<std::string, std::string> simulated_environment();  // for the input of a new run
 
 // `cluster` gets the run directory under a path that is the same for every run, and a fixed environment. It must call

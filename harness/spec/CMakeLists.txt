@@ -2,7 +2,7 @@
 harness_library(spec
   SOURCES
     generate/best_addition.cc generate/builder.cc generate/from_plan.cc generate/growth_script.cc
-    generate/profile.cc generate/random_script.cc
+    generate/profile.cc generate/random_script.cc generate/run_source.cc
     generate/episodes/alternating_majorities.cc generate/episodes/faults.cc generate/episodes/generator.cc
     generate/episodes/grammar.cc generate/episodes/membership.cc generate/episodes/oracles.cc
     generate/episodes/requests.cc generate/episodes/short_scripts.cc generate/episodes/storm.cc
@@ -13,7 +13,7 @@ harness_library(spec
     plan/schedule_file.cc plan/timeouts.cc plan/workload_section.cc
     schema/aliases.cc schema/document.cc schema/document_yaml.cc schema/input_file.cc schema/keys.cc schema/override.cc
     schema/path_setting.cc schema/plain_text.cc schema/reader.cc schema/shape.cc schema/suggestion.cc schema/units.cc
-    script/compile.cc script/condition.cc script/fault_syntax.cc script/inference.cc script/names.cc script/parse.cc
+    script/compile.cc script/condition.cc script/fault_syntax.cc script/fit.cc script/inference.cc script/names.cc script/parse.cc
     script/step_syntax.cc
     target/capabilities.cc target/access_section.cc target/capture_section.cc target/client_abilities.cc
     target/image_section.cc target/limits_section.cc target/loopback_section.cc target/members_section.cc

@@ -11,18 +11,16 @@
 #include "harness/run/before_start.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"
-#include "harness/spec/plan/behaviors_section.h"
 #include "harness/spec/plan/fault_values.h"
 #include "harness/spec/plan/open_choices.h"
 #include "harness/spec/plan/plan_sections.h"
 #include "harness/spec/plan/schedule_file.h"
 #include "harness/spec/plan/timeouts.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/units.h"
+#include "harness/spec/script/fit.h"
 #include "harness/spec/target/capabilities.h"
-#include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/pace.h"
 #include "os/log.h"
 
@@ -31,18 +29,6 @@ namespace {
 
 bool sets(const std::vector<std::string>& overrides, std::string_view path) {
   return std::ranges::any_of(overrides, [&](const std::string& one) { return one.starts_with(path); });
-}
-
-// Most plans were written for a target whose clients can compare and set. On another one, whose clients cannot, they
-// are still worth playing, unless the user asks for that operation.
-void leave_out_cas(Plan& plan, const Target& target, std::vector<std::string>& notes) {
-  auto* registers = std::get_if<workloads::RegisterSpec>(&plan.workload);
-  if (registers == nullptr || registers->cas_share == 0) return;
-  if (registers->read_share == 0 && registers->write_share == 0) return;
-  const std::string why = why_not_able(target.client, "cas", "linearizable");
-  if (why.empty()) return;
-  registers->cas_share = 0;
-  notes.push_back(fmt::format("running without cas operations: the client of {} {}", target.name, why));
 }
 
 // The overrides, and those that bring the cluster to a size that the target supports. What the user has set stays.
@@ -59,34 +45,7 @@ std::vector<std::string> with_supported_size(std::vector<std::string> overrides,
   return overrides;
 }
 
-// As with cas. A plan that would be left without faults is rejected instead.
-void leave_out_excluded_faults(Plan& plan, const Target& target, std::vector<std::string>& notes) {
-  const auto is_excluded = [&](const nemesis::FaultSpec& fault) { return !why_excluded(fault, target).empty(); };
-  if (std::ranges::all_of(plan.nemesis.faults, is_excluded)) return;
-  for (const nemesis::FaultSpec& fault : plan.nemesis.faults) {
-    if (is_excluded(fault)) notes.push_back("skipping a fault: " + why_excluded(fault, target));
-  }
-  std::erase_if(plan.nemesis.faults, is_excluded);
-}
-
 }  // namespace
-
-void require_support(const Plan& plan, const Target& target, const std::string& file) {
-  if (const int size = cluster_size(target, plan.nodes); size != plan.nodes)
-    throw ConfigError(
-        fmt::format("{}: nodes: the roles of target {} have {} nodes, not {}; change their `count` instead",
-                    quotable_path(file), target.name, size, plan.nodes));
-  if (const std::string why = why_unsupported_size(plan.nodes, plan.spares, target);
-      !why.empty() && target.roles.empty())
-    throw ConfigError(fmt::format("{}: nodes: {}", quotable_path(file), why));
-  if (plan.pin == pin_to_leader && !target.leader)
-    throw ConfigError(fmt::format("{}: `pin: leader` needs `leader` in the target file", quotable_path(file)));
-  if (const std::string why = why_behaviors_unsupported(plan.behaviors, target); !why.empty())
-    throw ConfigError(fmt::format("{}: {}", quotable_path(file), why));
-  require_abilities(plan.nemesis, target, file);
-  require_client_for(plan.workload, target, file, plan.value_bytes);
-  with_knobs(target, plan, file);  // rejects unknown knobs
-}
 
 Test TestImporter::load_from_plan(TestRequest request) {
   if (!plans_.contains(request.name)) {
@@ -102,12 +61,14 @@ Test TestImporter::load_from_plan(TestRequest request) {
   if (is_open || is_on_another || plan.value_bytes > 0)
     ask_adapter(subject(plan.target, request.binary, /*may_measure=*/false, plan.hosts).target.target);
   const Subject& tested = subject(plan.target, request.binary, is_open, plan.hosts);
-  Target target = tested.target.target;
+  const Target& target = tested.target.target;
   // A swarm adapts to the machine, as does a shipped plan in a campaign or without namespaces. Other plans fail.
   const bool has_shipped_faults = is_shipped(path) && !sets(overrides, "nemesis.faults");
-  if (!request.deterministic && plan.hosts.empty() &&
-      (plan.nemesis.swarm || (has_shipped_faults && (request.is_in_suite || !why_no_namespaces().empty()))))
-    target.gaps = machine_gaps();
+  const bool adapts =
+      !request.deterministic && plan.hosts.empty() &&
+      (plan.nemesis.swarm || (has_shipped_faults && (request.is_in_suite || !why_no_namespaces().empty()))) &&
+      !machine_gaps().empty();
+  const Capabilities capabilities(target, {adapts ? machine_gaps() : MachineGaps()});
 
   // The plan names the target, and the target determines the plan's defaults, so the plan is parsed twice.
   plan = parse_plan(yaml, path, with_supported_size(overrides, plan, target), pace_of(target));
@@ -115,15 +76,12 @@ Test TestImporter::load_from_plan(TestRequest request) {
     os::log_warning("{}: {}", quotable_path(request.name), *warning);
   if (!request.seed) request.seed = plan.seed.value_or(random_seed());
   plan.seed = request.seed;
-  draw_open_choices(plan, target);
-  std::vector<std::string> notes;
-  if (is_on_another && !target.test && !sets(overrides, "workload")) leave_out_cas(plan, target, notes);
-  if ((is_on_another || !target.gaps.empty()) && !sets(overrides, "nemesis.faults"))
-    leave_out_excluded_faults(plan, target, notes);
-  for (const std::string& note : notes) {
+  draw_open_choices(plan, capabilities);
+  const script::Optional optional{.cas = is_on_another && !sets(overrides, "workload"),
+                                  .faults = (is_on_another || adapts) && !sets(overrides, "nemesis.faults")};
+  for (const std::string& note : script::fit_plan(plan, capabilities, request.name, optional)) {
     if (printed_.insert(path + note).second) os::log_info("{}: {}", quotable_path(request.name), note);
   }
-  require_support(plan, target, request.name);
 
   std::optional<nemesis::Schedule> schedule;
   if (!request.schedule.empty()) {

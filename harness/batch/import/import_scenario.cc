@@ -8,9 +8,7 @@
 #include "harness/cluster/sandbox/isolation.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/program.h"
-#include "harness/spec/generate/growth_script.h"
-#include "harness/spec/generate/random_script.h"
-#include "harness/spec/schema/aliases.h"
+#include "harness/spec/generate/run_source.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
 
@@ -18,8 +16,7 @@ namespace ordeal::harness {
 namespace {
 
 bool names_generator(const TestRequest& request) {
-  return request.format == TestFormat::scenario &&
-         is_generated_scenario(current_name(AliasScope::scenario_name, "", request.name));
+  return request.format == TestFormat::scenario && source_named(request.name).generate != nullptr;
 }
 
 // --concurrency and --rate set keys that a scenario has under `load`.
@@ -64,24 +61,21 @@ TestImporter::Subject TestImporter::scenario_subject(const TestRequest& request)
   if (names_generator(request) ||
       (request.is_in_suite &&
        is_shipped(find_named_file(request.name, {config_directory() / "scenarios"}, "scenario"))))
-    tested.target.target.gaps = machine_gaps();
+    tested.gaps = machine_gaps();
   return tested;
 }
 
 Test TestImporter::validate(const TestRequest& request) {
   if (!names_generator(request)) return load(request);
   const Subject tested = scenario_subject(request);
-  return {.target = tested.target, .build = tested.build};
+  return {.target = tested.target, .build = tested.build, .gaps = tested.gaps};
 }
 
 script::Script TestImporter::preview(const TestRequest& request) {
   if (!names_generator(request)) return load(request).script;
-  const Target target = scenario_subject(request).target.target;
-  const std::uint64_t seed = request.seed.value();
-  script::Script script = request.name == growth_scenario  ? generate::growth_script(seed, target)
-                          : request.name == theme_scenario ? generate::theme_script(seed, target)
-                          : request.name == storm_scenario ? generate::storm_script(seed, target)
-                                                           : generate::random_script(seed, target);
+  const Subject tested = scenario_subject(request);
+  script::Script script =
+      source_named(request.name).generate(request.seed.value(), {tested.target.target, {tested.gaps}});
   script.settings.name = request.name;  // as typed, so that scripts with an old name find their runs
   return script;
 }
@@ -98,7 +92,7 @@ Test TestImporter::load_from_scenario(TestRequest request) {
   request.target = target_of(request);
   const Subject tested = scenario_subject(request);
   const std::string& target_name = tested.target.target.name;
-  Test test{.target = tested.target, .build = tested.build};
+  Test test{.target = tested.target, .build = tested.build, .gaps = tested.gaps};
   if (names_generator(request)) {
     if (!request.seed) request.seed = random_seed();
     test = with_script(test, preview(request));

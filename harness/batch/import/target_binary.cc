@@ -29,7 +29,7 @@ std::string why_missing(const Target& target) {
 }  // namespace
 
 std::filesystem::path target_binary(const std::string& instead, const Target& target) {
-  if (target.test) test_templates(*target.test);  // a mistake in them is a usage error too
+  test_commands(target);  // a mistake in them is a usage error too
   if (target.image) {
     std::filesystem::path image = std::filesystem::absolute(instead.empty() ? target.binary : instead);
     load_image(image, *target.image);

@@ -39,6 +39,7 @@ class TestImporter {
     std::filesystem::path build;
     std::string calibration{};  // the value of --calibration that repeats a run
     bool was_measured = false;
+    MachineGaps gaps{};  // as in Test
   };
 
   Test load_from_plan(TestRequest request);
@@ -59,9 +60,6 @@ class TestImporter {
 std::vector<std::string> shipped_scenarios(const std::vector<std::string>& without = {});
 script::Names mutants_of(const TestRequest& request);  // the builds that the test should detect
 std::string target_of(const TestRequest& request);     // a name or a path
-
-// Throws ConfigError, which cites `file`, if the target cannot run the plan.
-void require_support(const Plan& plan, const Target& target, const std::string& file);
 
 std::uint64_t random_seed();
 

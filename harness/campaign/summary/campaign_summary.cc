@@ -211,7 +211,7 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
   night.plans = tally_plans(runs);
   night.untested = index.untested(campaign.id);
   for (const std::string& entry : entries_in(night.campaign.definition)) {
-    const bool has_run = entry == sweep_scenario || std::ranges::count(night.plans, entry, &PlanTally::plan) > 0;
+    const bool has_run = source_named(entry).is_sweep || std::ranges::count(night.plans, entry, &PlanTally::plan) > 0;
     if (!has_run && night.campaign.shards.size() == night.campaign.shard_count) night.never_run.push_back(entry);
   }
   std::vector<TestedCommit> commits;

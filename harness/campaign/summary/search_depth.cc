@@ -67,7 +67,9 @@ std::vector<std::string> unreached_points(const CampaignSummary& night) {
 }
 
 bool is_too_short(const CampaignSummary& night) {
-  const auto conclusive = [](const PlanTally& row) { return row.plan == sweep_scenario ? 0 : row.passed + row.failed; };
+  const auto conclusive = [](const PlanTally& row) {
+    return source_named(row.plan).is_sweep ? 0 : row.passed + row.failed;
+  };
   return defines_search(night.campaign.definition) && count_runs(night, conclusive) < min_runs;
 }
 
@@ -79,9 +81,8 @@ bool needs_more_time(const CampaignSummary& night) {
 std::string search_length_advice(const CampaignSummary& night) {
   constexpr std::uint64_t rare = 1000, needed = 3 * rare;  // see the rates in docs/results/bugs-found.md
   // Only these are independent samples. A known failure may have ended its run before another could show.
-  const std::uint64_t runs = count_runs(night, [](const PlanTally& row) {
-    return row.plan == random_scenario || row.plan == theme_scenario || row.plan == storm_scenario ? row.passed : 0;
-  });
+  const std::uint64_t runs =
+      count_runs(night, [](const PlanTally& row) { return source_named(row.plan).is_search ? row.passed : 0; });
   if (!defines_search(night.campaign.definition) || night.new_failures() > 0 || runs == 0) return "";
   std::string text =
       runs < min_runs ? "This search is too short to rule out even a frequent failure."

@@ -13,7 +13,7 @@ CampaignSweeps open_sweeps(const Campaign& campaign, SweepOptions options) {
   options.runs_between_surveys = 10;
   for (const CampaignPlan& plan : campaign.plans) {
     for (const auto& [build, fit] : plan.fits) {
-      if (plan.file != sweep_scenario || !fit.can_simulate) continue;
+      if (!plan.source().is_sweep || !fit.can_simulate) continue;
       TestRequest request = fit.source.request;
       request.seed = 0;              // the same scripts in every campaign, so that each continues the one before
       request.deterministic = true;  // so what the machine lacks in real time does not matter

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "harness/batch/trial.h"
+#include "harness/run/before_start.h"
 #include "harness/run/process/program.h"
-#include "harness/run/simulated_run.h"
 #include "harness/text/quantities.h"
 #include "os/log.h"
 
@@ -61,7 +61,8 @@ std::optional<Rate> repeat_in_real_time(Test test, const RunDirectory& run, cons
 }  // namespace
 
 ExitCode run_sweep(const SweepSubject& subject, const SweepOptions& options, const SweepLimits& limits) {
-  for (const generate::SweptScript& swept : subject.scripts) require_simulation_of(swept.script);
+  for (const generate::SweptScript& swept : subject.scripts)
+    require_venue(swept.script, subject.test.target.target, /*is_simulated=*/true);
   Sweep sweep(subject, options);
   execute_sweep(sweep, limits);
   SweepReport report = sweep.report();

@@ -35,7 +35,9 @@ bool belongs_to(const Shard& shard, SweepAttempt attempt) {
 }  // namespace
 
 Test SweepSubject::test_of(const SweepAttempt& attempt) const {
-  Test result = with_script(test, disturbed(scripts[attempt.script], attempt.disturbances, test.target.target));
+  Test result =
+      with_script({.script = test.script, .target = test.target, .build = test.build},  // a simulation has no gaps
+                  disturbed(scripts[attempt.script], attempt.disturbances, test.target.target));
   result.clock.is_simulated = result.policy.compact = true;
   return result;
 }
@@ -97,7 +99,9 @@ bool Sweep::advance() {
 
 void Sweep::enqueue_surveys(const SweepAttempt& earlier) {
   for (const auto& kind : words(nemesis::EventKind{})) {
-    if (!is_point(kind.value) || !missing_for(kind.value, subject_.test.target.target).empty()) continue;
+    if (!is_point(kind.value) ||
+        !Capabilities(subject_.test.target.target).can(nemesis::Trigger{{{.kind = kind.value}}}))
+      continue;
     surveys_.emplace_back(earlier).disturbances.push_back(generate::survey_of(kind.value));
     enqueue(surveys_.back());
   }

@@ -63,6 +63,13 @@ TestTemplate read_template(const fs::path& root, const fs::path& directory, cons
 
 }  // namespace
 
+std::vector<TestCommand> test_commands(const Target& target) {
+  std::vector<TestCommand> all;
+  for (const TestTemplate& one : target.test ? test_templates(*target.test) : std::vector<TestTemplate>())
+    all.insert(all.end(), one.begin(), one.end());
+  return all;
+}
+
 std::vector<TestTemplate> test_templates(const TestSpec& test) {
   if (!test.commands.empty()) return {test.commands};
   const fs::path root = test.image ? load_image(test.image->path, test.image->spec).root : "/";

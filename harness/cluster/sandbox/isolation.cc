@@ -33,7 +33,7 @@ bool is_bundled_server(const Target& target, const std::filesystem::path& binary
   std::error_code missing;
   const std::filesystem::path programs = std::filesystem::read_symlink("/proc/self/exe").parent_path();
   return binary.filename().native().starts_with("raftd") && equivalent(binary.parent_path(), programs, missing) &&
-         !target.test && target.client.kind != ClientKind::adapter;
+         sends_requests(target) && target.client.kind != ClientKind::adapter;
 }
 
 }  // namespace

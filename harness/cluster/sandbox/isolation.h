@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "harness/cluster/sandbox/sandbox.h"
+#include "harness/spec/target/machine_gaps.h"
 #include "harness/spec/target/target.h"
 
 namespace ordeal::harness {

@@ -9,7 +9,8 @@ namespace {
 
 Test with_parts(Test test, script::Script script, const Policy& policy) {
   if (!script.settings.seed) script.settings.seed = test.seed();
-  return {std::move(script), std::move(test.target), std::move(test.build), {test.clock.is_simulated}, policy};
+  return {std::move(script),   std::move(test.target), std::move(test.build), {test.clock.is_simulated}, policy,
+          std::move(test.gaps)};
 }
 
 }  // namespace
@@ -20,7 +21,7 @@ Test with_schedule(Test test, Plan plan, const std::optional<nemesis::Schedule>&
 }
 
 Test with_scenario(Test test, const script::Scenario& scenario, std::string listing) {
-  auto [script, unsupported] = compile(scenario, test.target.target);
+  auto [script, unsupported] = compile(scenario, test.capabilities());
   const Policy policy{.is_schedule = false,
                       .checks_steps = true,
                       .min_operations = 0,

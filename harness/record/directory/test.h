@@ -46,12 +46,14 @@ struct Test {
   std::filesystem::path build{};  // the program or image under test; empty: the one that the target names
   TestClock clock{};
   Policy policy{};
+  MachineGaps gaps{};                // empty unless the script adapts to this machine
   std::vector<std::string> known{};  // patterns of fingerprints; such failures end no run and come last in its results
 
   std::string listing{};      // the text whose lines the steps cite; a schedule has none
   std::string command{};      // creates this test again; empty: only its run directory does
   std::string unsupported{};  // why the target cannot run the script; empty: it can
 
+  Capabilities capabilities() const { return {target.target, {gaps}}; }
   const Plan& settings() const { return script.settings; }
   std::uint64_t seed() const { return script.settings.seed.value_or(0); }
 };

@@ -18,6 +18,7 @@
 #include "harness/record/redaction/printable.h"
 #include "harness/run/load/recorded_client.h"
 #include "harness/spec/script/reserved_keys.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/verdict/reply_check.h"
 
@@ -113,7 +114,7 @@ ClusterClients::ClusterClients(const script::Script& script, ClusterSession& ses
       acknowledged_(workloads::own_checks_of(script.settings.workload), promised_in(script.settings, session.target()),
                     std::ranges::count(script.settings.checks, "linearizable") > 0),
       largest_value_(std::max<std::uint64_t>(script.settings.value_bytes, 1)) {
-  if (const Plan& plan = script.settings; script.has_load && !session.target().test) {
+  if (const Plan& plan = script.settings; script.has_load && sends_requests(session.target())) {
     LoadOptions options{.clients = plan.clients,
                         .rate = plan.rate,
                         .bursts = plan.bursts,

@@ -217,7 +217,7 @@ void Executor::bind_any(const script::Leader& wanted) {
 // Some servers (Consul's) do not report their state while they wait for a paused peer, and lead all the same. A search
 // blames a cluster only for what its clients would notice, so such a node counts as the leader if it serves.
 std::optional<Observation> Executor::find_unresponsive_leader(const script::Leader& wanted) {
-  if (!script_.is_search() || target_.test) return std::nullopt;
+  if (!script_.is_search() || !sends_requests(target_)) return std::nullopt;
   for (const nemesis::Node& node : environment_.status.unresponsive(nodes(wanted.except))) {
     if (send({.at = node, .f = "read", .recorded = false}).get().type != checker::EventType::ok) continue;
     Observation observed = bind(wanted, node);
@@ -287,7 +287,7 @@ StepOutcome Executor::execute(const script::Resources& step) {
 }
 
 StepOutcome Executor::execute(const script::Let& let) {
-  if (!missing_for(mentioned_in(let.value), target_).empty()) {  // and yet the step was not skipped
+  if (!Capabilities(target_).can(mentioned_in(let.value))) {  // and yet the step was not skipped
     return passed("not reported by the target; watching network traffic from this point instead");
   }
   query(mentioned_in(let.value));

@@ -41,7 +41,7 @@ constexpr Addition additions[]{
 
 std::ptrdiff_t count_tests(const Target& target, const std::vector<script::Scenario>& scenarios) {
   const auto is_supported = [&](const script::Scenario& one) { return compile(one, target).unsupported.empty(); };
-  const auto is_offered = [&](const nemesis::FaultSpec& fault) { return offers(target, fault); };
+  const auto is_offered = [&](const nemesis::FaultSpec& fault) { return Capabilities(target).can(fault); };
   return std::ranges::count_if(scenarios, is_supported) + std::ssize(supported_activities(target)) +
          std::ssize(supported_themes(target)) +
          std::ranges::count_if(nemesis::all_faults({.duration = std::chrono::minutes(1), .nodes = 5}), is_offered);

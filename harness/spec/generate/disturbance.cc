@@ -66,14 +66,15 @@ std::string to_string(const Disturbance& disturbance) {
 }
 
 std::vector<Disturbance> disturbances_at(const nemesis::Event& point, const script::Names& voters,
-                                         const Target& target) {
+                                         const Capabilities& capabilities) {
   const auto is_offered = [&](const script::Inject& step) {
-    return offers(target, nemesis::entry_of({.fault = step.fault}, {}));
+    return capabilities.can(nemesis::entry_of({.fault = step.fault}, {}));
   };
   std::vector<Disturbance> all;
   for (const Disturbance::Kind kind : kinds_that_suit(point)) {
     if (kind == Disturbance::Kind::transfer && voters.size() < 2) continue;
-    if (kind == Disturbance::Kind::removal && std::ssize(voters) <= std::max(2, target.nodes.least)) continue;
+    if (kind == Disturbance::Kind::removal && std::ssize(voters) <= std::max(2, capabilities.target.nodes.least))
+      continue;
     if (std::ranges::all_of(faults_of({kind, point}, voters, 1s), is_offered)) all.push_back({kind, point});
   }
   return all;

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/spec/script/script.h"
-#include "harness/spec/target/target.h"
+#include "harness/spec/target/capabilities.h"
 
 namespace ordeal::harness::generate {
 
@@ -48,7 +48,7 @@ std::string to_string(const Disturbance& disturbance);
 
 // Those that suit the point and that the target supports.
 std::vector<Disturbance> disturbances_at(const nemesis::Event& point, const script::Names& voters,
-                                         const Target& target);
+                                         const Capabilities& capabilities);
 
 // Without names and triggers. The first voter leads. A request is no fault, so it has none.
 std::vector<script::Inject> faults_of(const Disturbance& disturbance, const script::Names& voters,

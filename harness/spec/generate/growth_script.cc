@@ -21,7 +21,7 @@ using namespace std::chrono_literals;
 // Frequent snapshots, and the fastest timing, because a cycle mostly waits for elections.
 Plan growth_settings(const Target& target) {
   Plan settings = script::scenario_settings();
-  settings.name = growth_scenario;
+  settings.name = "growth";
   settings.target = target.name;
   settings.nodes = std::clamp(3, target.nodes.least, target.nodes.most);
   for (const char* choice : {"often", "always"}) {
@@ -181,8 +181,8 @@ class GrowthGenerator : Builder {
 
 }  // namespace
 
-script::Script growth_script(std::uint64_t seed, const Target& target) {
-  return GrowthGenerator(seed, target).generate();
+script::Script growth_script(std::uint64_t seed, const Capabilities& capabilities) {
+  return GrowthGenerator(seed, capabilities.target).generate();
 }
 
 }  // namespace ordeal::harness::generate

@@ -14,11 +14,12 @@
 #include <cstdint>
 
 #include "harness/spec/script/script.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/target.h"
 
 namespace ordeal::harness::generate {
 
 // The script is well formed, and uses only the faults that the target supports.
-script::Script growth_script(std::uint64_t seed, const Target& target);
+script::Script growth_script(std::uint64_t seed, const Capabilities& capabilities);
 
 }  // namespace ordeal::harness::generate

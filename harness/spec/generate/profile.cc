@@ -32,11 +32,12 @@ constexpr Theme themes[]{
 
 class ProfileChooser {
  public:
-  ProfileChooser(Activity focus, const Target& target, nemesis::Draw& random) : target_(target), random_(random) {
+  ProfileChooser(Activity focus, const Capabilities& capabilities, nemesis::Draw& random)
+      : capabilities_(capabilities), random_(random) {
     profile_.focus = focus;
     settings_ = script::scenario_settings();
-    settings_.name = random_scenario;
-    settings_.target = target.name;
+    settings_.name = "random";
+    settings_.target = capabilities.target.name;
     settings_.seed = random.next_seed();
   }
 
@@ -63,7 +64,7 @@ class ProfileChooser {
     profile_.failures = {Failure::partition};
     include(profile_.failures, Failure::kill, 1, {nemesis::KillSpec{}});
     profile_.degradations = {Degradation::delay};
-    profile_.has_disk_faults = one_in(4) && offers(target_, {nemesis::PowerFailureSpec{}});
+    profile_.has_disk_faults = one_in(4) && capabilities_.can({nemesis::PowerFailureSpec{}});
     choose_features(/*keeps_defaults=*/!needs(Theme::no_pre_vote) && one_in(2));
     if (needs(Theme::no_pre_vote)) set_knob_if_defined("elections", "without-pre-vote");
     choose_timing(/*is_slow=*/true);
@@ -89,7 +90,7 @@ class ProfileChooser {
     if (focuses_on({membership_change})) settings_.spares = std::min(1, target_.nodes.most - settings_.nodes);
     scale_.entries = 16;
     // After a partition, the entries that wait in a connection would make a rejection or a snapshot unnecessary.
-    const bool kills = focuses_on({restart, catch_up, snapshot_transfer}) && offers(target_, {nemesis::KillSpec{}});
+    const bool kills = focuses_on({restart, catch_up, snapshot_transfer}) && capabilities_.can({nemesis::KillSpec{}});
     profile_.failures = {kills ? Failure::kill : Failure::partition};
     if (focuses_on({snapshot_save, snapshot_transfer, restart})) set_knob_if_defined("snapshots", "often");
     if (focuses_on({snapshot_save, restart})) set_knob_if_defined("snapshots", "always");
@@ -111,8 +112,8 @@ class ProfileChooser {
                                                                          : std::array{3, 3, 3, 3, 4, 5});
     if (!needs_minority && one_in(focuses_on({membership_change}) ? 3 : 8)) nodes = one_in(3) ? 1 : 2;
     settings_.nodes = std::clamp(nodes, target_.nodes.least, target_.nodes.most);
-    profile_.changes_members =
-        target_.members && !target_.test && (focuses_on({membership_change}) || one_in(profile_.is_storm ? 2 : 4));
+    profile_.changes_members = capabilities_.can(Capability::change_members) &&
+                               (focuses_on({membership_change}) || one_in(profile_.is_storm ? 2 : 4));
     if (profile_.changes_members) settings_.spares = std::min(2, target_.nodes.most - settings_.nodes);
     const bool shrinks = nodes < 3 || one_in(focuses_on({membership_change}) || profile_.is_storm ? 2 : 4);
     profile_.min_voters = shrinks && target_.nodes.least == 1 ? 1 : 3;
@@ -156,7 +157,7 @@ class ProfileChooser {
 
   template <typename Kind>
   void include(std::vector<Kind>& kinds, Kind kind, std::size_t weight, const nemesis::FaultSpec& needs) {
-    if (offers(target_, needs)) kinds.insert(kinds.end(), weight, kind);
+    if (capabilities_.can(needs)) kinds.insert(kinds.end(), weight, kind);
   }
 
   void choose_faults() {
@@ -166,8 +167,8 @@ class ProfileChooser {
     const bool restarts = tests_storage || !one_in(focuses_on({truncation}) ? 2 : 5);
     profile_.has_disk_faults = restarts && (tests_storage ? !one_in(4) : one_in(3)) &&
                                scale_.batch_bytes + scale_.pending_bytes <= 16 * mebibyte &&
-                               offers(target_, {PowerFailureSpec{}});
-    profile_.has_clock_faults = one_in(2) && offers(target_, {ClockSpec{}});
+                               capabilities_.can({PowerFailureSpec{}});
+    profile_.has_clock_faults = one_in(2) && capabilities_.can({ClockSpec{}});
 
     std::vector<Failure>& failures = profile_.failures = {Failure::partition, Failure::partition};
     if (restarts) include(failures, Failure::kill, profile_.has_disk_faults ? 1 : 5, {KillSpec{}});
@@ -244,7 +245,7 @@ class ProfileChooser {
     settings_.rate = profile_.pace.limit_rate(static_cast<double>(log_uniform(random_, 16, one_in(8) ? 512 : 64)));
     settings_.timeout = {profile_.pace.request_timeout(200ms), profile_.pace.request_timeout(1s)};
     settings_.any_workload = true;
-    draw_open_choices(settings_, target_);
+    draw_open_choices(settings_, capabilities_);
     if (scale_.value_bytes > 0 && one_in(2))
       settings_.value_bytes = log_uniform(random_, 16, max_load_value_bytes(target_));
     profile_.read_modes = read_modes_of(workloads::RegisterSpec{.read = "any"}, target_.client);
@@ -259,7 +260,8 @@ class ProfileChooser {
     scale_.episodes = static_cast<std::uint64_t>(std::ceil(static_cast<double>(episodes) / profile_.pace.slowdown));
   }
 
-  const Target& target_;
+  const Capabilities capabilities_;
+  const Target& target_ = capabilities_.target;
   nemesis::Draw& random_;
   Profile profile_;
   Plan& settings_ = profile_.settings;
@@ -275,22 +277,22 @@ std::string_view name_of(Activity activity) {
   return names[static_cast<std::size_t>(activity)];
 }
 
-std::vector<Activity> supported_activities(const Target& target) {
+std::vector<Activity> supported_activities(const Capabilities& capabilities) {
   using enum Activity;
   std::vector all{replication,         election,   catch_up, membership_change, snapshot_save,
                   leadership_transfer, truncation, restart,  snapshot_transfer};
-  if (!target.actions.empty() && offers(target, {nemesis::NamedActionSpec{}})) all.push_back(action);
-  if (!target.members || target.test) std::erase(all, membership_change);
-  if (!target.transfer) std::erase(all, leadership_transfer);
-  if (!offers(target, {nemesis::KillSpec{}})) std::erase(all, restart);
+  if (!capabilities.target.actions.empty() && capabilities.can({nemesis::NamedActionSpec{}})) all.push_back(action);
+  if (!capabilities.can(Capability::change_members)) std::erase(all, membership_change);
+  if (!capabilities.target.transfer) std::erase(all, leadership_transfer);
+  if (!capabilities.can({nemesis::KillSpec{}})) std::erase(all, restart);
   return all;
 }
 
-std::vector<const Theme*> supported_themes(const Target& target) {
-  const int lacking = target.transfer ? 0 : int{Theme::transfer};
+std::vector<const Theme*> supported_themes(const Capabilities& capabilities) {
+  const int lacking = capabilities.target.transfer ? 0 : int{Theme::transfer};
   std::vector<const Theme*> supported;
   for (const Theme& theme : themes) {
-    if ((theme.needs & lacking) == 0 && offers(target, {nemesis::PacketsSpec{}})) supported.push_back(&theme);
+    if ((theme.needs & lacking) == 0 && capabilities.can({nemesis::PacketsSpec{}})) supported.push_back(&theme);
   }
   return supported;
 }
@@ -299,20 +301,20 @@ bool Profile::has(Failure failure) const {
   return std::ranges::count(failures, failure) > 0;
 }
 
-Profile choose_profile(Activity focus, const Target& target, nemesis::Draw& random) {
-  return ProfileChooser(focus, target, random).choose();
+Profile choose_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random) {
+  return ProfileChooser(focus, capabilities, random).choose();
 }
 
-Profile choose_profile(const Theme& theme, const Target& target, nemesis::Draw& random) {
-  return ProfileChooser(Activity::election, target, random).choose(theme);
+Profile choose_profile(const Theme& theme, const Capabilities& capabilities, nemesis::Draw& random) {
+  return ProfileChooser(Activity::election, capabilities, random).choose(theme);
 }
 
-Profile storm_profile(Activity focus, const Target& target, nemesis::Draw& random) {
-  return ProfileChooser(focus, target, random).choose_for_storm();
+Profile storm_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random) {
+  return ProfileChooser(focus, capabilities, random).choose_for_storm();
 }
 
-Profile swept_profile(Activity focus, const Target& target, nemesis::Draw& random) {
-  return ProfileChooser(focus, target, random).choose_for_sweep();
+Profile swept_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random) {
+  return ProfileChooser(focus, capabilities, random).choose_for_sweep();
 }
 
 std::uint64_t log_uniform(nemesis::Draw& random, std::uint64_t min, std::uint64_t max) {

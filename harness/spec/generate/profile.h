@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "harness/spec/plan/plan.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/pace.h"
-#include "harness/spec/target/target.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::harness::generate {
@@ -33,7 +33,7 @@ enum class Activity : std::uint8_t {
   action  // one that the target file declares
 };
 std::string_view name_of(Activity activity);
-std::vector<Activity> supported_activities(const Target& target);
+std::vector<Activity> supported_activities(const Capabilities& capabilities);
 
 // What has happened before the activity of a short script.
 enum class PreparedState : std::uint8_t {
@@ -64,7 +64,7 @@ struct Theme {
   int nodes;  // 0: any number
   int needs = 0;
 };
-std::vector<const Theme*> supported_themes(const Target& target);
+std::vector<const Theme*> supported_themes(const Capabilities& capabilities);
 
 // A fault that takes a node out of service.
 enum class Failure : std::uint8_t { kill, stop, power_failure, disk_error, pause, partition, one_way_partition };
@@ -103,10 +103,10 @@ struct Profile {
   bool has(Failure failure) const;
 };
 
-Profile choose_profile(Activity focus, const Target& target, nemesis::Draw& random);
-Profile choose_profile(const Theme& theme, const Target& target, nemesis::Draw& random);
-Profile storm_profile(Activity focus, const Target& target, nemesis::Draw& random);
-Profile swept_profile(Activity focus, const Target& target, nemesis::Draw& random);
+Profile choose_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
+Profile choose_profile(const Theme& theme, const Capabilities& capabilities, nemesis::Draw& random);
+Profile storm_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
+Profile swept_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
 
 // min <= result <= max, with every doubling equally likely. Returns `max` if that is smaller than `min`.
 std::uint64_t log_uniform(nemesis::Draw& random, std::uint64_t min, std::uint64_t max);

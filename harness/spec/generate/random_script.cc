@@ -26,41 +26,43 @@ script::Script without_requests(script::Script generated) {
   return generated;
 }
 
-script::Script script_with(const Profile& profile, std::uint64_t seed, const Target& target, nemesis::Draw& random) {
+script::Script script_with(const Profile& profile, std::uint64_t seed, const Capabilities& capabilities,
+                           nemesis::Draw& random) {
   const std::string_view focus = profile.theme != nullptr ? profile.theme->name : name_of(profile.focus);
   script::Script generated{.settings = profile.settings,
                            .description = fmt::format("Generated {} focused on {}; seed {}",
                                                       profile.is_storm ? "storm" : "scenario", focus, seed),
                            .has_load = true,
                            .exploratory = true,
-                           .steps = Generator(profile, target, random).generate()};
-  if (target.test) return without_requests(std::move(generated));
+                           .steps = Generator(profile, capabilities, random).generate()};
+  if (!capabilities.can(Capability::send_requests)) return without_requests(std::move(generated));
   return generated;
 }
 
 }  // namespace
 
-script::Script random_script(std::uint64_t seed, const Target& target) {
+script::Script random_script(std::uint64_t seed, const Capabilities& capabilities) {
   nemesis::Draw random(seed);
-  const std::vector<Activity> activities = supported_activities(target);
-  const std::vector<const Theme*> themes = supported_themes(target);
+  const std::vector<Activity> activities = supported_activities(capabilities);
+  const std::vector<const Theme*> themes = supported_themes(capabilities);
   const Profile profile = seed % 2 == 1 && !themes.empty()
-                              ? choose_profile(*themes[seed / 2 % themes.size()], target, random)
-                              : choose_profile(activities[seed / 2 % activities.size()], target, random);
-  return script_with(profile, seed, target, random);
+                              ? choose_profile(*themes[seed / 2 % themes.size()], capabilities, random)
+                              : choose_profile(activities[seed / 2 % activities.size()], capabilities, random);
+  return script_with(profile, seed, capabilities, random);
 }
 
-script::Script theme_script(std::uint64_t seed, const Target& target) {
-  const std::vector<const Theme*> themes = supported_themes(target);
-  if (themes.empty()) return random_script(seed, target);
+script::Script theme_script(std::uint64_t seed, const Capabilities& capabilities) {
+  const std::vector<const Theme*> themes = supported_themes(capabilities);
+  if (themes.empty()) return random_script(seed, capabilities);
   nemesis::Draw random(seed);
-  return script_with(choose_profile(*themes[seed % themes.size()], target, random), seed, target, random);
+  return script_with(choose_profile(*themes[seed % themes.size()], capabilities, random), seed, capabilities, random);
 }
 
-script::Script storm_script(std::uint64_t seed, const Target& target) {
+script::Script storm_script(std::uint64_t seed, const Capabilities& capabilities) {
   nemesis::Draw random(seed);
-  const std::vector<Activity> activities = supported_activities(target);
-  return script_with(storm_profile(activities[seed % activities.size()], target, random), seed, target, random);
+  const std::vector<Activity> activities = supported_activities(capabilities);
+  return script_with(storm_profile(activities[seed % activities.size()], capabilities, random), seed, capabilities,
+                     random);
 }
 
 }  // namespace ordeal::harness::generate

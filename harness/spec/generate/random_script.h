@@ -25,16 +25,16 @@
 #include <cstdint>
 
 #include "harness/spec/script/script.h"
-#include "harness/spec/target/target.h"
+#include "harness/spec/target/capabilities.h"
 
 namespace ordeal::harness::generate {
 
 // The script is well formed, and uses only what the target supports. Consecutive seeds focus on each activity in turn.
 // An odd seed repeats a theme instead: a fixed sequence for a race that the grammar composes too rarely.
-script::Script random_script(std::uint64_t seed, const Target& target);
+script::Script random_script(std::uint64_t seed, const Capabilities& capabilities);
 // Only the themes, in turn. They are much cheaper than the grammar. A target that supports none gets random_script().
-script::Script theme_script(std::uint64_t seed, const Target& target);
+script::Script theme_script(std::uint64_t seed, const Capabilities& capabilities);
 // Storms (episodes/storm.cc), with the settings for each activity in turn.
-script::Script storm_script(std::uint64_t seed, const Target& target);
+script::Script storm_script(std::uint64_t seed, const Capabilities& capabilities);
 
 }  // namespace ordeal::harness::generate

@@ -39,7 +39,7 @@ void walk(const Script& script, const std::function<void(const Step&, const std:
 }
 
 std::vector<Script> scripts_for(const std::string& target_name, std::uint64_t seeds,
-                                Script (*generator)(std::uint64_t, const Target&) = random_script) {
+                                Script (*generator)(std::uint64_t, const Capabilities&) = random_script) {
   const Target target = load_target(target_name, ORDEAL_CONFIGS);
   std::vector<Script> scripts;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) scripts.push_back(generator(seed, target));
@@ -331,11 +331,11 @@ TEST(StormsAndThemes, OmitWhatTheMachineLacks) {
   std::uint64_t seed = 0;
   for (const Facility lacking : {namespaces, packets, clocks, disks}) {
     Target target = load_target("raftd", ORDEAL_CONFIGS);
-    target.gaps[lacking] = "it is missing";
+    const Capabilities capabilities(target, {{{lacking, "it is missing"}}});
     for (int left = checker::sample_size(200); left > 0; --left) {
       target.nodes = {1, left % 4 == 0 ? 1 : 7};
       for (const auto generator : {generate::storm_script, generate::theme_script, generate::random_script})
-        EXPECT_THAT(compile({generator(++seed, target)}, target).unsupported, IsEmpty()) << seed;
+        EXPECT_THAT(compile({generator(++seed, capabilities)}, capabilities).unsupported, IsEmpty()) << seed;
     }
   }
 }

@@ -25,7 +25,8 @@ bool may_change_voters(const script::Step& step) {
 
 class DisturbedScript : Builder {
  public:
-  DisturbedScript(const SweptScript& swept, const Target& target) : Builder(9000), swept_(swept), target_(target) {}
+  DisturbedScript(const SweptScript& swept, const Capabilities& capabilities)
+      : Builder(9000), swept_(swept), capabilities_(capabilities) {}
 
   script::Script build(const std::vector<Disturbance>& disturbances) && {
     const std::vector<script::Step> original = with_explicit_heals();
@@ -87,7 +88,7 @@ class DisturbedScript : Builder {
     script::Script part = swept_.script;
     part.strict = false;
     part.steps.assign(some.begin(), some.end());
-    part = script::compile({part}, target_).script;
+    part = script::compile({part}, capabilities_).script;
     for (script::Step& step : part.steps) {
       auto* await = std::get_if<script::Await>(&step.action);
       if (await != nullptr && script::awaited<script::Elapsed>(step) == nullptr) await->may_not_happen = true;
@@ -174,9 +175,9 @@ class DisturbedScript : Builder {
 
   // This also gives all runs of a sweep the same interception of file operations, and so the same timing.
   void restart(const std::string& node) {
-    if (offers(target_, {nemesis::PowerFailureSpec{}})) {
+    if (capabilities_.can({nemesis::PowerFailureSpec{}})) {
       heal(fail_power({node}, /*torn=*/false));
-    } else if (offers(target_, {nemesis::KillSpec{}})) {
+    } else if (capabilities_.can({nemesis::KillSpec{}})) {
       heal(kill({node}));
     }
   }
@@ -251,7 +252,8 @@ class DisturbedScript : Builder {
   }
 
   const SweptScript& swept_;
-  const Target& target_;
+  const Capabilities capabilities_;
+  const Target& target_ = capabilities_.target;
   const Plan& settings_ = swept_.script.settings;
   const Names& voters_ = swept_.voters;
   const nemesis::VotingGroup group_{voters_};
@@ -272,8 +274,9 @@ SweptScript as_swept(script::Script script) {
   return {script.settings.name, script, 1, voters};
 }
 
-script::Script disturbed(const SweptScript& swept, const std::vector<Disturbance>& disturbances, const Target& target) {
-  return DisturbedScript(swept, target).build(disturbances);
+script::Script disturbed(const SweptScript& swept, const std::vector<Disturbance>& disturbances,
+                         const Capabilities& capabilities) {
+  return DisturbedScript(swept, capabilities).build(disturbances);
 }
 
 }  // namespace ordeal::harness::generate

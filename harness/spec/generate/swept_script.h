@@ -26,12 +26,13 @@ struct SweptScript {
 };
 
 // One for each prepared state and activity that the target supports.
-std::vector<SweptScript> short_scripts(std::uint64_t seed, const Target& target);
+std::vector<SweptScript> short_scripts(std::uint64_t seed, const Capabilities& capabilities);
 
 // The activity is everything after the first election.
 SweptScript as_swept(script::Script script);
 
 // The points of each later disturbance count from the point of the one before. There must be at least one.
-script::Script disturbed(const SweptScript& swept, const std::vector<Disturbance>& disturbances, const Target& target);
+script::Script disturbed(const SweptScript& swept, const std::vector<Disturbance>& disturbances,
+                         const Capabilities& capabilities);
 
 }  // namespace ordeal::harness::generate

@@ -1,4 +1,4 @@
-#include "harness/spec/plan/behaviors_section.h"
+#include "harness/spec/plan/client_behaviors.h"
 
 #include <fmt/format.h>
 
@@ -22,16 +22,6 @@ ValueType<ClientBehaviors> a_behavior_list() {
     return indexes.print(enabled);
   };
   return {indexes, read, print};
-}
-
-std::string why_behaviors_unsupported(const std::optional<ClientBehaviors>& behaviors, const Target& target) {
-  if (behaviors && behaviors->abandon && target.client.kind == ClientKind::adapter)
-    return fmt::format("client-behaviors: target {} uses an adapter, which does not support abandon", target.name);
-  if (!behaviors || !(behaviors->pipeline || behaviors->abandon) || target.client.pipelining) return "";
-  return fmt::format(
-      "client-behaviors: target {} does not support {}, which needs `pipelining: true` in the target file and a "
-      "client that keeps HTTP, RESP or line connections open, or an adapter",
-      target.name, behaviors->pipeline ? "pipeline" : "abandon");
 }
 
 }  // namespace ordeal::harness

@@ -128,9 +128,9 @@ void draw_workload(Plan& plan, const Target& target) {
   plan.any_workload = false;
 }
 
-std::vector<nemesis::Trigger> possible_stages(const Target& target) {
+std::vector<nemesis::Trigger> possible_stages(const Capabilities& capabilities) {
   std::vector<nemesis::Trigger> stages = nemesis::all_stages();
-  std::erase_if(stages, [&](const nemesis::Trigger& stage) { return !why_unsupported(stage, target).empty(); });
+  std::erase_if(stages, [&](const nemesis::Trigger& stage) { return !capabilities.can(stage); });
   return stages;
 }
 
@@ -157,17 +157,19 @@ void scale_delays(Plan& plan, const Target& target) {
   }
 }
 
-void draw_swarm(Plan& plan, const Target& target) {
+void draw_swarm(Plan& plan, const Capabilities& capabilities) {
+  const Target& target = capabilities.target;
   std::vector<nemesis::FaultSpec> possible =
       nemesis::all_faults({plan.duration, plan.nodes, plan.spares, names_of_programs(target)});
-  std::erase_if(possible, [&](const nemesis::FaultSpec& fault) { return !offers(target, fault); });
-  const bool leases = target.test || reads_by_leases(plan.workload, target);  // test commands may use any mode
+  std::erase_if(possible, [&](const nemesis::FaultSpec& fault) { return !capabilities.can(fault); });
+  const bool leases = !capabilities.can(Capability::send_requests) ||
+                      reads_by_leases(plan.workload, target);  // test commands may use any mode
   for (nemesis::FaultSpec& fault : possible) {
     auto* clock = std::get_if<nemesis::ClockSpec>(&fault.what);
     // Changing the others would break leases, and the target would not be to blame.
     if (clock != nullptr && leases) clock->clocks = {nemesis::AffectedClock::wall};
   }
-  plan.nemesis = nemesis::draw_swarm({std::move(possible), possible_stages(target)}, plan.duration, plan.nodes,
+  plan.nemesis = nemesis::draw_swarm({std::move(possible), possible_stages(capabilities)}, plan.duration, plan.nodes,
                                      *plan.seed ^ faults_stream);
   nemesis::Draw draw(*plan.seed ^ knobs_stream);
   plan.knobs.merge(draw_knobs(target.knobs, draw));  // keeps the choices that the plan makes itself
@@ -187,7 +189,8 @@ std::map<std::string, std::string> draw_knobs(const Knobs& knobs, nemesis::Draw&
   return drawn;
 }
 
-void draw_open_choices(Plan& plan, const Target& target) {
+void draw_open_choices(Plan& plan, const Capabilities& capabilities) {
+  const Target& target = capabilities.target;
   assert(plan.seed);
   if (plan.most_nodes) {
     nemesis::Draw draw(*plan.seed ^ nodes_stream);
@@ -196,7 +199,7 @@ void draw_open_choices(Plan& plan, const Target& target) {
   }
   if (std::exchange(plan.any_availability, false)) plan.availability_within = target.elects_within;
   if (plan.any_workload) draw_workload(plan, target);
-  if (plan.nemesis.swarm) draw_swarm(plan, target);
+  if (plan.nemesis.swarm) draw_swarm(plan, capabilities);
   name_programs(plan.nemesis, target);
 }
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "harness/spec/plan/plan.h"
-#include "harness/spec/target/target.h"
+#include "harness/spec/target/capabilities.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::harness {
@@ -15,7 +15,7 @@ namespace ordeal::harness {
 // Draws what the plan leaves open: a workload that the target's clients can do, with its rate and read mode; and faults
 // that the target's file supports, and with them a choice for every knob that the plan does not set. A plan that leaves
 // nothing open is not changed. The plan must have a seed.
-void draw_open_choices(Plan& plan, const Target& target);
+void draw_open_choices(Plan& plan, const Capabilities& capabilities);
 
 // Draws a choice for each knob. One called `fast` comes in at least half of the draws, as more happens in a run then.
 std::map<std::string, std::string> draw_knobs(const Knobs& knobs, nemesis::Draw& draw);

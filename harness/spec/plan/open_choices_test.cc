@@ -5,9 +5,9 @@
 #include <map>
 #include <set>
 
-#include "harness/spec/plan/behaviors_section.h"
 #include "harness/spec/plan/plan_sections.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/spec/script/fit.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/testing/refusal.h"
 
@@ -130,10 +130,16 @@ TEST(DrawOpenChoices, AnyProgramIsEachThatTheTargetNames) {
   EXPECT_THAT(faults, ElementsAre("kill one sentinel", "kill one server"));
 }
 
+void fit_faults(const nemesis::NemesisSpec& faults, const Target& target) {
+  Plan plan;
+  plan.nemesis = faults;
+  script::fit_plan(plan, target, "x.yaml");
+}
+
 TEST(RequireAbilities, AProgramMustBeOneThatTheTargetNames) {
   const nemesis::NemesisSpec faults{.faults = {{nemesis::PauseSpec{.programs = {"sentinle"}}}}};
   Target target = target_with_knobs();
-  const auto refusal = [&] { return refusal_by([&] { require_abilities(faults, target, "x.yaml"); }); };
+  const auto refusal = [&] { return refusal_by([&] { fit_faults(faults, target); }); };
   EXPECT_EQ(refusal(),
             "x.yaml: nemesis.faults: the fault \"pause: programs\" needs programs, which is missing from target full; "
             "add a pattern for each program, such as sentinel: {matches: ^redis-sentinel}, or remove programs from the "
@@ -146,11 +152,11 @@ TEST(RequireAbilities, AProgramMustBeOneThatTheTargetNames) {
 TEST(RequireAbilities, AnUpgradeNeedsAnotherVersion) {
   const nemesis::NemesisSpec faults{.faults = {{nemesis::UpgradeSpec{}}}};
   Target target = target_with_knobs();
-  EXPECT_EQ(refusal_by([&] { require_abilities(faults, target, "x.yaml"); }),
+  EXPECT_EQ(refusal_by([&] { fit_faults(faults, target); }),
             "x.yaml: nemesis.faults: the fault \"upgrade\" needs upgrade, which is missing from target full; describe "
             "the other version, such as upgrade: {extra-args: [--new]}");
   target.upgrade = OtherVersion{.binary = "newer"};
-  require_abilities(faults, target, "x.yaml");
+  fit_faults(faults, target);
 }
 
 TEST(WithKnobs, BothVersionsOfATargetTakeTheChosenWords) {
@@ -215,7 +221,7 @@ TEST(DrawOpenChoices, AWorkloadThatTheClientsCannotDoIsNotDrawn) {
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     Plan plan = plan_with_any_workload(seed);
     draw_open_choices(plan, target);
-    EXPECT_NO_THROW(require_client_for(plan.workload, target, "x.yaml"));
+    EXPECT_TRUE(Capabilities(target).can(LoadNeed{plan.workload}));
   }
 }
 
@@ -279,7 +285,7 @@ TEST(OpenChoices, AnyWorkloadChoosesAmongTheClientBehaviorsThatThePlanAndTheTarg
       Plan plan = parse_plan("name: x\n" + settings, "x.yaml", {});
       plan.seed = seed;
       draw_open_choices(plan, target);
-      EXPECT_EQ(why_behaviors_unsupported(plan.behaviors, target), "");
+      EXPECT_TRUE(Capabilities(target).can(plan.behaviors.value_or(ClientBehaviors())));
       seen.insert(plan.behaviors ? a_behavior_list().print(*plan.behaviors) : "auto");
     }
     return seen;
@@ -289,7 +295,8 @@ TEST(OpenChoices, AnyWorkloadChoosesAmongTheClientBehaviorsThatThePlanAndTheTarg
   EXPECT_THAT(combinations(any, false), testing::ElementsAre("[]", "[retry]"));
   EXPECT_THAT(combinations(any + "client-behaviors: []", true), testing::ElementsAre("[]"));
   EXPECT_THAT(combinations("", true), testing::ElementsAre("auto"));
-  EXPECT_THAT(why_behaviors_unsupported(ClientBehaviors{.abandon = true}, Target()), testing::HasSubstr("pipelining"));
+  EXPECT_THAT(Capabilities(Target()).lack_of(ClientBehaviors{.abandon = true}).value().reason,
+              testing::HasSubstr("pipelining"));
 }
 
 }  // namespace

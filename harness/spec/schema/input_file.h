@@ -18,18 +18,6 @@ std::string read_input_file(const std::filesystem::path& file, const std::string
 std::filesystem::path find_named_file(const std::string& name, const std::vector<std::filesystem::path>& folders,
                                       const std::string& what);
 
-// The names of scenarios that are generated from a seed (harness/spec/generate) instead of read from a file.
-inline constexpr std::string_view random_scenario = "random", growth_scenario = "growth";
-inline constexpr std::string_view varied_scenario = "varied";  // runs the generator of `random`
-inline constexpr std::string_view theme_scenario = "theme", storm_scenario = "storm";
-// These generators cycle through their main choices if they get consecutive seeds.
-inline bool is_cycling_scenario(std::string_view name) {
-  return name == random_scenario || name == theme_scenario || name == storm_scenario;
-}
-inline bool is_generated_scenario(std::string_view name) {
-  return is_cycling_scenario(name) || name == varied_scenario || name == growth_scenario;
-}
-
 // The names of the YAML files in a folder, without .yaml and sorted; empty if there is no such folder.
 std::vector<std::string> yaml_files(const std::filesystem::path& folder);
 

@@ -1,4 +1,4 @@
-// Adapts a script to a target, and lists what the target lacks for it.
+// Adapts a script to a target.
 
 #include <fmt/format.h>
 
@@ -6,8 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "harness/spec/plan/behaviors_section.h"
 #include "harness/spec/plan/consistency_section.h"
+#include "harness/spec/script/fit.h"
 #include "harness/spec/script/inference.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "harness/spec/script/scenario.h"
@@ -74,7 +74,7 @@ void split_assertions(std::vector<Step>& steps, const Target& target) {
     for (const bool is_reported : {true, false}) {
       Assert part = *assertion;
       std::erase_if(part.conditions, [&](const Condition& condition) {
-        return missing_for(mentioned_in(condition), target).empty() != is_reported;
+        return Capabilities(target).can(mentioned_in(condition)) != is_reported;
       });
       if (!part.conditions.empty()) steps.push_back({part, step.line, step.text});
     }
@@ -164,48 +164,6 @@ void adapt(Script& script, const Target& target) {
   adapt_keys(script, target);
 }
 
-// The key that this step needs and the target file lacks; empty: none.
-std::string missing_key(const Step& step, const Target& target) {
-  const bool transfers = std::holds_alternative<TransferLeadership>(step.action);
-  const auto* change = std::get_if<ChangeMember>(&step.action);
-  if (transfers && !target.transfer) return "transfer";
-  if ((change || awaited<SameMembers>(step)) && !target.members) return "members";
-  if (change && change->kind == ChangeMember::Kind::promote && !target.members->promote) return "members.promote";
-  // Even for a wipe: a step cannot expect anything of a target that does not claim to detect damage.
-  const auto* inject = std::get_if<Inject>(&step.action);
-  const bool corrupts = inject && !inject->nodes.empty() && std::holds_alternative<nemesis::CorruptFile>(inject->fault);
-  if (corrupts && target.corruptible.empty()) return "disk.corruptible";
-  if (awaits_encrypted_entry(step, target)) return "status.last_log_index";
-  std::vector<Condition> conditions;
-  if (const auto* awaits = awaited<Conditions>(step)) conditions = awaits->all;
-  std::erase_if(conditions, [&](const Condition& condition) { return packet_pattern(condition, target).has_value(); });
-  return missing_for(mentioned_in(conditions), target);
-}
-
-std::string why_step_unsupported(const Step& step, const Target& target) {
-  if (const auto* bulk = std::get_if<Bulk>(&step.action)) {
-    return why_step_unsupported({Invoke{typical_call(*bulk)}, step.line}, target);
-  }
-  const bool needs_clients = std::holds_alternative<SwitchLoad>(step.action) || awaited<ClientsContinue>(step) ||
-                             std::holds_alternative<CompareState>(step.action) ||
-                             std::holds_alternative<ChangeMember>(step.action);
-  if (target.test && needs_clients)
-    return fmt::format("line {}: this step needs ordeal's own clients, but the target file defines `test`", step.line);
-  std::string why = missing_key(step, target);
-  if (!why.empty()) return fmt::format("the target file defines no {}, which line {} needs", why, step.line);
-  if (const auto* inject = std::get_if<Inject>(&step.action)) {
-    why = why_unsupported(entry_of(*inject), target);
-  } else if (const nemesis::Trigger* trigger = trigger_in(step)) {
-    why = why_unsupported(*trigger, target);
-  }
-  if (const Call* call = call_in(step); call != nullptr && why.empty()) {
-    why = why_not_able(target.client, request_name(call->f, call->value), call->read_modes.front());
-    if (why.empty() && call->bytes > 0) why = why_cannot_pad(target.client);
-    if (!why.empty()) why = fmt::format("the {} client {}", target.name, why);
-  }
-  return why.empty() ? "" : fmt::format("line {}: {}", step.line, why);
-}
-
 bool offers_choice(const Target& target, const std::string& knob, const std::string& choice) {
   return target.knobs.contains(knob) && target.knobs.at(knob).contains(choice);
 }
@@ -224,28 +182,15 @@ void choose_knobs(Plan& settings, const std::map<std::string, Names>& knob_choic
   }
 }
 
-Compiled compile_script(Script script, const Scenario& scenario, const Target& target) {
+Compiled compile_script(Script script, const Scenario& scenario, const Capabilities& capabilities) {
+  const Target& target = capabilities.target;
   choose_knobs(script.settings, scenario.knob_choices, target);
   adapt(script, target);
   Names reasons;
-  std::set<std::string> distinct;
-  const auto add = [&](const std::string& reason) {
-    if (!reason.empty() && distinct.insert(reason).second) reasons.push_back(reason);
-  };
-  const Plan& settings = script.settings;
-  if (uses_counters(script) && allows_stale_reads(target, "linearizable")) {
-    add("the counter check needs linearizable reads, and the target declares a weaker consistency model");
-  }
-  if (settings.pin == pin_to_leader && !target.leader) add("`pin: leader` needs `leader` in the target file");
-  add(why_behaviors_unsupported(settings.behaviors, target));
-  if (!addresses_all_nodes(script, target)) add(why_unsupported_size(settings.nodes, settings.spares, target));
-  add(script.has_load ? why_unsupported(settings.workload, target, settings.value_bytes)
-                      : why_excluded(settings.workload, target));
-  for (const auto& [knob, choice] : settings.knobs) {
-    if (offers_choice(target, knob, choice)) continue;
-    add(fmt::format("the target file defines no knobs.{}.{}, which the scenario needs", knob, choice));
-  }
-  for (const Step& step : script.steps) add(why_step_unsupported(step, target));
+  if (uses_counters(script) && allows_stale_reads(target, "linearizable"))
+    reasons.emplace_back(
+        "the counter check needs linearizable reads, and the target declares a weaker consistency model");
+  for (const Obstacle& obstacle : fit(script, capabilities).obstacles) reasons.push_back(obstacle.text);
   return {std::move(script), std::move(reasons)};
 }
 
@@ -267,15 +212,15 @@ bool addresses_all_nodes(const Script& script, const Target& target) {
   return script.settings.nodes == cluster_size(target, 0) && std::ranges::none_of(script.steps, names_followers);
 }
 
-Compiled compile(const Scenario& scenario, const Target& target) {
-  Compiled compiled = compile_script(scenario.script, scenario, target);
+Compiled compile(const Scenario& scenario, const Capabilities& capabilities) {
+  Compiled compiled = compile_script(scenario.script, scenario, capabilities);
   if (!scenario.names_target) {
     compiled.unsupported.insert(
         compiled.unsupported.begin(),
-        "the scenario needs target-specific flags, and its `extra-args` have no entry for " + target.name);
+        "the scenario needs target-specific flags, and its `extra-args` have no entry for " + capabilities.target.name);
   }
   if (compiled.unsupported.empty() || !scenario.fallback) return compiled;
-  return compile_script(*scenario.fallback, scenario, target);
+  return compile_script(*scenario.fallback, scenario, capabilities);
 }
 
 Duration election_timeout(const Script& script, const Target& target) {
@@ -289,8 +234,7 @@ std::string why_skipped(const Step& step, const Target& target) {
     mentioned = mentioned_in(let->value);
     if (!let->only_reports && is_inferable(mentioned)) return "";
   }
-  const std::string key = missing_for(mentioned, target);
-  return key.empty() ? "" : "the target file defines no " + key;
+  return Capabilities(target).lack_of(mentioned).value_or(Lack()).reason;
 }
 
 }  // namespace ordeal::harness::script

@@ -55,7 +55,7 @@ bool is_inferable(const Mentioned& mentioned) {
 std::optional<PacketPattern> packet_pattern(const Condition& condition, const Target& target) {
   using enum PacketPattern::Kind;
   const Mentioned mentioned = mentioned_in(condition);
-  if (missing_for(mentioned, target).empty() || !is_inferable(mentioned)) return std::nullopt;
+  if (Capabilities(target).can(mentioned) || !is_inferable(mentioned)) return std::nullopt;
   const bool is_greater = condition.relation == Relation::greater;
   // That one node has more than another follows from what clients have written there.
   if (is_greater && mentioned.asked.size() > 1) return PacketPattern{quiet, mentioned.asked};

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/spec/script/script.h"
-#include "harness/spec/target/target.h"
+#include "harness/spec/target/capabilities.h"
 
 namespace ordeal::harness::script {
 
@@ -45,7 +45,7 @@ struct Compiled {
 };
 // Chooses between the script and its fallback, and adapts it: supported read modes, no expectation that is stricter
 // than the target's consistency model, and the checks and time bounds in `settings`. Idempotent.
-Compiled compile(const Scenario& scenario, const Target& target);
+Compiled compile(const Scenario& scenario, const Capabilities& capabilities);
 
 // The one that the script declares, otherwise the target's with the script's knobs.
 Duration election_timeout(const Script& script, const Target& target);

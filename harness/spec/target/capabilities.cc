@@ -8,7 +8,6 @@
 
 #include "harness/spec/plan/event_section.h"
 #include "harness/spec/plan/fault_values.h"
-#include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/suggestion.h"
 #include "harness/spec/target/client_abilities.h"
@@ -55,10 +54,6 @@ bool affects_clients(const nemesis::FaultSpec& fault) {
   // With the default scope of packet faults, the links between the nodes suffice.
   return partition != nullptr ? partition->scope == clients || partition->scope == all
                               : packets != nullptr && packets->scope == clients;
-}
-
-nemesis::FaultSpec pause_at(const nemesis::Trigger& trigger) {
-  return {.what = nemesis::PauseSpec(), .when = trigger};  // a pause itself needs nothing
 }
 
 constexpr std::string_view corruptible = "a matching entry in disk.corruptible";
@@ -168,6 +163,43 @@ std::string_view excluded_by(const nemesis::FaultSpec& fault, const Target& targ
   return std::visit(check, fault.what);
 }
 
+std::optional<Lack> lack_unless_empty(std::string reason, Lack::Kind kind = Lack::Kind::unsupported) {
+  return reason.empty() ? std::nullopt : std::optional(Lack{kind, std::move(reason)});
+}
+
+std::optional<Lack> key_unless(bool is_defined, const std::string& key) {
+  return is_defined ? std::nullopt : std::optional(Lack{.reason = "the target file defines no " + key, .key = key});
+}
+
+// The key without which such an event can never be seen; empty: the target file has all.
+std::string_view missing_for(nemesis::EventKind event, const Target& target) {
+  using nemesis::EventKind;
+  if ((event == EventKind::fsync || event == EventKind::synced || event == EventKind::file_operation) &&
+      target.is_volatile)
+    return "storage: disk";
+  if (event == EventKind::behind && target.status_path.empty()) return "status";
+  return event == EventKind::append && !target.peer_port ? "peer-port" : "";
+}
+
+std::string_view key_that_needs_sandbox(const Target& target) {
+  if (target.image) return "image";
+  if (!target.roles.empty()) return "roles";
+  if (!target.loopback.ports.empty()) return "loopback";
+  if (target.test) return "test";
+  const auto may_exit = [](const auto& action) { return !action.second.exits.empty(); };
+  return std::ranges::any_of(target.actions, may_exit) ? "exits" : "";
+}
+
+std::optional<Lack> lack_of_start(const Target& target, const Venue& venue) {
+  using enum Lack::Kind;
+  if (venue.is_on_hosts && venue.is_simulated == true)
+    return Lack{mode, "--deterministic simulates all nodes on this machine; remove `hosts`"};
+  if (const std::string_view key = key_that_needs_sandbox(target); venue.is_on_hosts && !key.empty())
+    return Lack{mode, fmt::format("target {}: `{}` works only in the sandbox on this machine; remove `hosts`",
+                                  target.name, key)};
+  return lack_unless_empty(venue.gaps.contains(Facility::simulator) ? venue.gaps.at(Facility::simulator) : "", machine);
+}
+
 }  // namespace
 
 // A server behind a template may read the padding as octal, or fail to parse so long a number. RESP is binary-safe.
@@ -190,8 +222,18 @@ bool can_delete(const Target& target) {
   return why_not_able(target.client, "delete", "").empty();
 }
 
-std::string why_unavailable(const nemesis::FaultSpec& fault, const MachineGaps& gaps) {
-  if (gaps.empty()) return "";
+std::optional<Lack> Capabilities::lack_in_venue(const nemesis::FaultSpec& fault) const {
+  const MachineGaps& gaps = venue_.gaps;
+  if (gaps.empty() && !venue_.is_on_hosts && venue_.is_simulated != false) return std::nullopt;
+  for (const auto& kind : words(nemesis::EventKind{})) {
+    if (!is_point(kind.value) || !nemesis::waits_for({.faults = {fault}}, kind.value)) continue;
+    if (venue_.is_on_hosts)
+      return Lack{Lack::Kind::mode,
+                  fmt::format("the event `{}` works only on this machine; remove `hosts`", kind.name)};
+    if (kind.value == nemesis::EventKind::thread && venue_.is_simulated == false)
+      return Lack{Lack::Kind::mode,
+                  "the event `thread` cannot be seen in real time; run this test with --deterministic"};
+  }
   const auto needs = [&](nemesis::Mechanism mechanism) { return nemesis::needs({.faults = {fault}}, mechanism); };
   const std::tuple<Facility, const char*, bool> rows[]{
       {Facility::partitions, "partitions", std::holds_alternative<nemesis::PartitionSpec>(fault.what)},
@@ -201,9 +243,10 @@ std::string why_unavailable(const nemesis::FaultSpec& fault, const MachineGaps& 
       {Facility::namespaces, "DNS faults", std::holds_alternative<nemesis::DnsFailureSpec>(fault.what)},
       {Facility::namespaces, "faults between clients and nodes", affects_clients(fault)}};
   for (const auto& [facility, faults, is_needed] : rows) {
-    if (is_needed && gaps.contains(facility)) return fmt::format("{} are unavailable; {}", faults, gaps.at(facility));
+    if (is_needed && gaps.contains(facility))
+      return Lack{Lack::Kind::machine, fmt::format("{} are unavailable; {}", faults, gaps.at(facility))};
   }
-  return "";
+  return std::nullopt;
 }
 
 std::vector<std::string> missing_features(const MachineGaps& gaps) {
@@ -229,29 +272,8 @@ std::string_view need_for_namespaces(const Target& target) {
   return has_fixed_address ? "its addresses in 10.77.0.0/24, which ${ip} can replace" : "";
 }
 
-std::string why_excluded(const nemesis::FaultSpec& fault, const Target& target) {
-  const std::string_view declaration = excluded_by(fault, target);
-  if (declaration.empty()) return why_unavailable(fault, target.gaps);
-  return fmt::format("target {} excludes the fault \"{}\" with `{}`", target.name,
-                     nemesis::kinds_of_faults().at(fault.what.index()), declaration);
-}
-
-std::string why_unsupported_size(int nodes, int spares, const Target& target) {
-  if (nodes >= target.nodes.least && nodes + spares <= target.nodes.most) return "";
-  if (!target.roles.empty())
-    return fmt::format("target {} has {} nodes and tests a group of {}, but the run needs a group of {}", target.name,
-                       cluster_size(target, 0), plan_text(target.nodes), nodes + spares);
-  return fmt::format("target {} declares `nodes: {}`, but the run needs {}{}", target.name, plan_text(target.nodes),
-                     nodes, spares > 0 ? fmt::format(", and {} to add later", spares) : "");
-}
-
-std::string_view missing_for(nemesis::EventKind event, const Target& target) {
-  using nemesis::EventKind;
-  if ((event == EventKind::fsync || event == EventKind::synced || event == EventKind::file_operation) &&
-      target.is_volatile)
-    return "storage: disk";
-  if (event == EventKind::behind && target.status_path.empty()) return "status";
-  return event == EventKind::append && !target.peer_port ? "peer-port" : "";
+std::chrono::nanoseconds command_time_limit(const Target& target) {
+  return target.test ? target.test->within : std::chrono::seconds(0);
 }
 
 std::vector<std::string> names_of_programs(const Target& target) {
@@ -260,61 +282,114 @@ std::vector<std::string> names_of_programs(const Target& target) {
   return names;
 }
 
-std::string what_is_missing_for(const nemesis::FaultSpec& fault, const Target& target) {
-  for (const nemesis::Demand& demand : nemesis::demands_of(fault)) {
-    const AbilityRow& row = row_of(demand.ability);
-    if (!row.reported(target)) return std::string(row.missing);
-  }
-  return "";
-}
-
-bool offers(const Target& target, const nemesis::FaultSpec& fault) {
-  return why_excluded(fault, target).empty() && what_is_missing_for(fault, target).empty();
-}
-
 bool reports(const Target& target, const std::string& field) {
   if (target.status_path.empty()) return false;
   if (!target.status_reading) return true;
   return target.status_reading->fields.contains(field) || (field == "role" && target.status_reading->leader);
 }
 
-std::string missing_for(const Mentioned& mentioned, const Target& target) {
-  for (const std::string& field : mentioned.fields) {
-    const bool is_derived = (field == "state_hash" && reports(target, "applied_index")) || field == "role";
-    if (!is_derived && !reports(target, field)) return target.status_path.empty() ? "status" : "status." + field;
+std::optional<Lack> Capabilities::lack_of(Capability capability) const {
+  switch (capability) {
+    case Capability::start_nodes:
+      return lack_of_start(target, venue_);
+    case Capability::send_requests:
+      return lack_unless_empty(target.test ? "this step needs ordeal's own clients, but the target file defines `test`"
+                                           : "");
+    case Capability::change_members:
+      return target.test ? lack_of(Capability::send_requests) : lack_of(Ability::members);
+    case Capability::probe_leader:
+      return lack_unless_empty(target.leader ? "" : "`pin: leader` needs `leader` in the target file");
+    case Capability::detect_corruption:
+      return key_unless(!target.corruptible.empty(), "disk.corruptible");
+    case Capability::read_log_index:
+      return key_unless(reports(target, "last_log_index"), "status.last_log_index");
+    case Capability::cut_off_clients:
+      return lack_unless_empty(venue_.gaps.contains(Facility::namespaces) ? venue_.gaps.at(Facility::namespaces) : "",
+                               Lack::Kind::machine);
+    case Capability::measure_resources:
+      if (venue_.is_simulated != true) break;
+      return Lack{
+          Lack::Kind::mode,
+          "--deterministic: this test measures the use of resources, which differs between runs; run it in real time"};
   }
-  return mentioned.metrics && target.metrics_path.empty() ? "metrics" : "";
+  return std::nullopt;
 }
 
-std::string why_unsupported(const nemesis::Trigger& trigger, const Target& target) {
-  for (const nemesis::Event& event : trigger.events) {
-    const Mentioned mentioned = mentioned_in(event);
-    const std::string key = missing_for(mentioned, target).append(missing_for(event.kind, target));
-    if (key.empty()) continue;
-    return fmt::format("target {}: the event {} cannot be detected without {}; add it to the target file", target.name,
-                       event.kind == nemesis::EventKind::condition ? event.text : nemesis::name_of(event.kind), key);
-  }
-  return why_unavailable(pause_at(trigger), target.gaps);
+std::optional<Lack> Capabilities::lack_of(Ability ability) const {
+  return key_unless(row_of(ability).reported(target), std::string(row_of(ability).missing));
 }
 
-std::string why_unsupported(const nemesis::FaultSpec& fault, const Target& target) {
-  if (std::string why = why_excluded(fault, target); !why.empty()) return why;
+std::optional<Lack> Capabilities::lack_of(const nemesis::FaultSpec& fault) const {
+  if (const std::string_view declaration = excluded_by(fault, target); !declaration.empty()) {
+    return Lack{Lack::Kind::excluded, fmt::format("target {} excludes the fault \"{}\" with `{}`", target.name,
+                                                  nemesis::kinds_of_faults().at(fault.what.index()), declaration)};
+  }
+  if (auto lack = lack_in_venue(fault)) return lack;
   for (const nemesis::Demand& demand : nemesis::demands_of(fault)) {
-    const AbilityRow& row = row_of(demand.ability);
-    if (row.reported(target)) continue;
-    return fmt::format("the fault \"{}\" needs {}, which is missing from target {}; {}", demand.whose, row.missing,
-                       target.name, row.cure);
+    std::optional<Lack> lack = lack_of(demand.ability);
+    if (!lack) continue;
+    lack->reason = fmt::format("the fault \"{}\" needs {}, which is missing from target {}; {}", demand.whose,
+                               lack->key, target.name, row_of(demand.ability).cure);
+    return lack;
   }
-  if (std::string why = unknown_role_or_action(fault, target); !why.empty()) return why;
-  const std::string why = unknown_program(fault, target);
-  return why.empty() && fault.when ? why_unsupported(*fault.when, target) : why;
+  if (auto lack = lack_unless_empty(unknown_role_or_action(fault, target))) return lack;
+  if (auto lack = lack_unless_empty(unknown_program(fault, target))) return lack;
+  return fault.when ? lack_of(*fault.when) : std::nullopt;
 }
 
-void require_abilities(const nemesis::NemesisSpec& faults, const Target& target, const std::string& plan_file) {
-  for (const nemesis::FaultSpec& fault : faults.faults) {
-    const std::string why = why_unsupported(fault, target);
-    if (!why.empty()) throw ConfigError(fmt::format("{}: nemesis.faults: {}", plan_file, why));
+std::optional<Lack> Capabilities::lack_of(const nemesis::Trigger& trigger) const {
+  for (const nemesis::Event& event : trigger.events) {
+    const std::string key = lack_of(mentioned_in(event)).value_or(Lack()).key.append(missing_for(event.kind, target));
+    if (key.empty()) continue;
+    return Lack{.reason = fmt::format(
+                    "target {}: the event {} cannot be detected without {}; add it to the target file", target.name,
+                    event.kind == nemesis::EventKind::condition ? event.text : nemesis::name_of(event.kind), key)};
   }
+  return lack_in_venue({.what = nemesis::PauseSpec(), .when = trigger});  // a pause itself needs nothing
+}
+
+std::optional<Lack> Capabilities::lack_of(const Mentioned& fields) const {
+  for (const std::string& field : fields.fields) {
+    const bool is_derived = (field == "state_hash" && reports(target, "applied_index")) || field == "role";
+    if (!is_derived && !reports(target, field))
+      return key_unless(false, target.status_path.empty() ? "status" : "status." + field);
+  }
+  return key_unless(!fields.metrics || !target.metrics_path.empty(), "metrics");
+}
+
+std::optional<Lack> Capabilities::lack_of(const RequestNeed& request) const {
+  std::string why = why_not_able(target.client, request.f, request.read_mode);
+  if (why.empty() && request.is_padded) why = why_cannot_pad(target.client);
+  return lack_unless_empty(why.empty() ? "" : fmt::format("the {} client {}", target.name, why));
+}
+
+std::optional<Lack> Capabilities::lack_of(const LoadNeed& load) const {
+  if (target.test && load.runs) return std::nullopt;  // its commands replace the workload
+  if (auto lack = lack_unless_empty(why_excluded(load.workload, target), Lack::Kind::excluded)) return lack;
+  return lack_unless_empty(load.runs ? why_unsupported(load.workload, target, load.value_bytes) : "");
+}
+
+std::optional<Lack> Capabilities::lack_of(const SizeNeed& size) const {
+  const auto [nodes, spares] = size;
+  if (nodes >= target.nodes.least && nodes + spares <= target.nodes.most) return std::nullopt;
+  if (!target.roles.empty())
+    return Lack{.reason = fmt::format("target {} has {} nodes and tests a group of {}, but the run needs a group of {}",
+                                      target.name, cluster_size(target, 0), plan_text(target.nodes), nodes + spares)};
+  return Lack{.reason = fmt::format("target {} declares `nodes: {}`, but the run needs {}{}", target.name,
+                                    plan_text(target.nodes), nodes,
+                                    spares > 0 ? fmt::format(", and {} to add later", spares) : "")};
+}
+
+std::optional<Lack> Capabilities::lack_of(const ClientBehaviors& behaviors) const {
+  if (behaviors.abandon && target.client.kind == ClientKind::adapter)
+    return Lack{.reason = fmt::format("client-behaviors: target {} uses an adapter, which does not support abandon",
+                                      target.name)};
+  if (!(behaviors.pipeline || behaviors.abandon) || target.client.pipelining) return std::nullopt;
+  return Lack{
+      .reason = fmt::format(
+          "client-behaviors: target {} does not support {}, which needs `pipelining: true` in the target file and a "
+          "client that keeps HTTP, RESP or line connections open, or an adapter",
+          target.name, behaviors.pipeline ? "pipeline" : "abandon")};
 }
 
 }  // namespace ordeal::harness

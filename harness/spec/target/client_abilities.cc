@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "harness/spec/schema/config_error.h"
 #include "harness/spec/target/protocol.h"
 
 namespace ordeal::harness {
@@ -172,8 +171,6 @@ bool runs_natively(const workloads::WorkloadSpec& workload, const ClientSpec& cl
 }
 
 std::string why_unsupported(const workloads::WorkloadSpec& workload, const Target& target, std::uint64_t value_bytes) {
-  if (target.test) return "";  // its commands replace the workload
-  if (std::string why = why_excluded(workload, target); !why.empty()) return why;
   if (value_bytes > 0 && target.client.kind == ClientKind::adapter) {
     const std::string why = why_cannot_pad(target.client);
     if (!why.empty()) return fmt::format("value-bytes: the client for {} {}; remove this key", target.name, why);
@@ -185,12 +182,6 @@ std::string why_unsupported(const workloads::WorkloadSpec& workload, const Targe
     return fmt::format("workload {}: the client for {} {}", workloads::name_of(workload), target.name, why);
   }
   return "";
-}
-
-void require_client_for(const workloads::WorkloadSpec& workload, const Target& target, const std::string& plan_file,
-                        std::uint64_t value_bytes) {
-  const std::string why = why_unsupported(workload, target, value_bytes);
-  if (!why.empty()) throw ConfigError(fmt::format("{}: {}", plan_file, why));
 }
 
 }  // namespace ordeal::harness

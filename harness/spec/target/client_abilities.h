@@ -40,8 +40,5 @@ bool runs_natively(const workloads::WorkloadSpec& workload, const ClientSpec& cl
 
 // Why the target's clients cannot run the workload with values that are padded to `value_bytes`; empty: they can.
 std::string why_unsupported(const workloads::WorkloadSpec& workload, const Target& target, std::uint64_t value_bytes);
-// Throws that reason as a ConfigError.
-void require_client_for(const workloads::WorkloadSpec& workload, const Target& target, const std::string& plan_file,
-                        std::uint64_t value_bytes = 0);
 
 }  // namespace ordeal::harness

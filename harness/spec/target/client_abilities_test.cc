@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "harness/spec/script/fit.h"
 #include "harness/spec/testing/refusal.h"
 
 namespace ordeal::harness {
@@ -41,7 +42,11 @@ std::string refusal(const workloads::WorkloadSpec& workload, ClientKind kind) {
   Target target;
   target.name = "t";
   target.client = {kind};
-  return refusal_by([&] { require_client_for(workload, target, "plan.yaml"); });
+  return refusal_by([&] {
+    Plan plan;
+    plan.workload = workload;
+    script::fit_plan(plan, target, "plan.yaml");
+  });
 }
 
 TEST(ClientAbilities, AWorkloadThatTheClientCannotDoIsRefusedBeforeAnythingStarts) {

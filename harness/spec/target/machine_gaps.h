@@ -8,7 +8,7 @@
 
 namespace ordeal::harness {
 
-enum class Facility : std::uint8_t { namespaces, partitions, packets, clocks, disks };
+enum class Facility : std::uint8_t { namespaces, partitions, packets, clocks, disks, simulator };
 
 using MachineGaps = std::map<Facility, std::string>;  // each with its reason and a hint
 

@@ -78,8 +78,7 @@ TEST(TargetLimits, AllowNoRestartAndNoDiskFaultWithoutStorage) {
       minimal_target("storage: memory, upgrade: {binary: y}, peer-port: 2, unsupported: {faults: [clock]}").target;
   std::vector<std::string_view> offered;
   for (const nemesis::FaultSpec& fault : nemesis::all_faults({.duration = 1min, .nodes = 5})) {
-    EXPECT_EQ(offers(target, fault), why_unsupported(fault, target).empty());
-    if (offers(target, fault)) offered.push_back(nemesis::kinds_of_faults()[fault.what.index()]);
+    if (Capabilities(target).can(fault)) offered.push_back(nemesis::kinds_of_faults()[fault.what.index()]);
   }
   EXPECT_THAT(offered, testing::ElementsAre("pause", "partition", "packets", "starve"));
 }

@@ -71,8 +71,10 @@ TEST(Roles, ANodeListCanBeLimitedToARoleEvenInAPattern) {
 TEST(Roles, AFaultMustNameARoleOrActionThatExists) {
   const Target target = target_with_topology("roles: {voter: {count: 3}}\nactions: {compact: {do: [{command: [ls]}]}}");
   const auto why = [&](const char* role, const char* action) {
-    return why_unsupported(
-        nemesis::FaultSpec{nemesis::NamedActionSpec{{{nemesis::NodeChoice::one, {}, role}}, {action}}}, target);
+    return Capabilities(target)
+        .lack_of(nemesis::FaultSpec{nemesis::NamedActionSpec{{{nemesis::NodeChoice::one, {}, role}}, {action}}})
+        .value_or(Lack())
+        .reason;
   };
   EXPECT_EQ(why("voter", "compact"), "");
   EXPECT_THAT(why("votr", "compact"), ::testing::HasSubstr("did you mean voter?"));

@@ -16,7 +16,6 @@
 #include "harness/spec/plan/consistency_section.h"
 #include "harness/spec/schema/document.h"
 #include "harness/spec/target/client_spec.h"
-#include "harness/spec/target/machine_gaps.h"
 #include "harness/spec/target/probe_spec.h"
 #include "harness/spec/target/raft_events_spec.h"
 #include "harness/spec/target/roles.h"
@@ -196,7 +195,6 @@ struct Target {
   std::string group{};  // the name of the group under test; empty: there are no roles, or the seed chooses it
   std::map<std::string, ActionSpec> actions{};
   std::optional<TestSpec> test{};
-  MachineGaps gaps{};  // not from the file; set only for the tests that adapt to the machine
   bool operator==(const Target&) const = default;
 };
 
@@ -228,16 +226,5 @@ Target load_target(const std::string& name, const std::filesystem::path& config_
 TargetFile with_calibration(TargetFile file, const Calibration& calibration);
 
 std::vector<std::string> names_of_programs(const Target& target);  // empty: it names none
-
-// Whether the target's file contains everything that such a fault needs.
-bool offers(const Target& target, const nemesis::FaultSpec& fault);
-// The missing key; empty: nothing is missing.
-std::string what_is_missing_for(const nemesis::FaultSpec& fault, const Target& target);
-
-// The key without which such an event can never be seen, if the target's file lacks it; empty: it does not.
-std::string_view missing_for(nemesis::EventKind event, const Target& target);
-
-// Throws ConfigError if the plan has faults that the target's file does not support.
-void require_abilities(const nemesis::NemesisSpec& faults, const Target& target, const std::string& plan_file);
 
 }  // namespace ordeal::harness

@@ -97,7 +97,7 @@ std::vector<std::string> issue_steps(const RecordedRun& run, const RunDirectory&
     script.has_load = false;
     return {plain_setup(script) + " The failure occurred during the setup, before any fault or test request."};
   }
-  const bool has_commands = run.test.target.target.test.has_value();
+  const bool has_commands = !sends_requests(run.test.target.target);
   script.has_load &= !has_commands;
   std::vector<std::string> steps{plain_setup(script)};
   if (has_commands)

@@ -30,7 +30,7 @@ class Ablation {
     test_power_failures();
     for (const char* kind : {"corrupt-file", "io-error", "disk-full", "clock", "membership"}) test_kind(kind);
     test_knob("snapshots");
-    if (offers(target_, {nemesis::PauseSpec{}}) && steps_of("power-failure").empty())
+    if (Capabilities(target_).can({nemesis::PauseSpec{}}) && steps_of("power-failure").empty())
       test({Factor::restart, "kill", "a restart instead of a pause"}, with_pauses_for_restarts(script_));
     test_clients();
     for (const std::string_view kind : nemesis::kinds_of_faults()) test_kind(std::string(kind));
@@ -77,7 +77,7 @@ class Ablation {
 
   void test_clients() {
     Script variant = script_;
-    if (target_.leader && !target_.test && variant.has_load && !options_.is_outage)
+    if (target_.leader && sends_requests(target_) && variant.has_load && !options_.is_outage)
       variant.settings.pin = pin_to_leader;
     test({.factor = Factor::follower_reads, .description = "requests to followers"}, variant);
 

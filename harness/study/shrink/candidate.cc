@@ -2,6 +2,7 @@
 
 #include "harness/batch/import/test_importer.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/spec/script/fit.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/study/shrink/fault_script.h"
 
@@ -15,8 +16,8 @@ std::optional<Test> candidate_of_steps(const Test& original, const script::Scrip
 }
 
 std::optional<Test> candidate_of_faults(const Test& original, const script::Script& changed) try {
-  const Plan plan = parse_plan(to_yaml(to_plan(changed)), "the candidate", {});
-  require_support(plan, original.target.target, "the candidate");
+  Plan plan = parse_plan(to_yaml(to_plan(changed)), "the candidate", {});
+  script::fit_plan(plan, original.target.target, "the candidate");
   return with_schedule(original, plan);
 } catch (const ConfigError&) {
   return std::nullopt;

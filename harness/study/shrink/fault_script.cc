@@ -82,7 +82,8 @@ std::vector<Script> with_triggers(const Script& faults, const Target& target) {
     for (script::Step& step : triggered.steps) {
       if (!fault_in(step).when) fault_in(step).when = {.events = {{.kind = kind}}, .within = 1s};
     }
-    if (triggered != faults && missing_for(kind, target).empty()) scripts.push_back(triggered);
+    if (triggered != faults && Capabilities(target).can(nemesis::Trigger{{{.kind = kind}}}))
+      scripts.push_back(triggered);
   }
   return scripts;
 }

@@ -121,11 +121,8 @@ class FaultTester {
 
  private:
   std::string why_skipped(const nemesis::FaultSpec& kind) const {
-    if (std::string why = why_excluded(kind, check_.target); !why.empty()) return why;
-    if (const std::string key = what_is_missing_for(kind, check_.target); !key.empty()) {
-      return "the target file does not define `" + key + "`";
-    }
-    return why_unavailable(kind, check_.unavailable);
+    const Lack lack = Capabilities(check_.target, {check_.unavailable}).lack_of(kind).value_or(Lack());
+    return lack.key.empty() ? lack.reason : "the target file does not define `" + lack.key + "`";
   }
 
   TargetTestResult run_test(const FaultTest& test) {

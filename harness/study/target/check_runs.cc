@@ -15,8 +15,7 @@ namespace {
 std::string short_plan(const TargetCheck& check, bool has_faults) {
   std::vector<std::string_view> faults;
   const auto add = [&]<typename Spec>(const Spec& spec) {
-    if (has_faults && check.nodes > 2 && why_excluded(nemesis::FaultSpec{spec}, check.target).empty())
-      faults.push_back(Spec::Fault::name);
+    if (has_faults && check.nodes > 2 && Capabilities(check.target).can({spec})) faults.push_back(Spec::Fault::name);
   };
   add(nemesis::KillSpec());
   add(nemesis::PauseSpec());

@@ -59,10 +59,11 @@ void check_shutdown(const Target& target, NodeProcesses& cluster, const ReportTe
 void print_fault_support(const Target& target, const MachineGaps& unavailable, const FaultObservations& seen) {
   std::vector<std::string> supported, excluded, need_keys, need_machine, ineffective;
   const auto classify = [&](const std::string& name, const nemesis::FaultSpec& fault) {
-    if (!why_excluded(fault, target).empty()) return excluded.push_back(name);
-    const std::string key = what_is_missing_for(fault, target);
-    if (!key.empty()) return need_keys.push_back(fmt::format("{} (needs {})", name, key));
-    if (!why_unavailable(fault, unavailable).empty()) return need_machine.push_back(name);
+    if (const std::optional<Lack> lack = Capabilities(target, {unavailable}).lack_of(fault)) {
+      if (lack->kind == Lack::Kind::unsupported)
+        return need_keys.push_back(fmt::format("{} (needs {})", name, lack->key));
+      return (lack->kind == Lack::Kind::machine ? need_machine : excluded).push_back(name);
+    }
     if (name != nemesis::ClockChange::name) return supported.push_back(name);
     if (!seen.clocks_have_effect) return supported.push_back(name + " (its effect was not tested)");
     (*seen.clocks_have_effect ? supported : ineffective).push_back(name);
@@ -106,7 +107,8 @@ void check_cluster(const TargetCheck& check, const MachineGaps& unavailable, con
 
   // `ready` may pass before the first election. Without a probe, accepted writes help to infer the leader.
   if (target.leader) report(check_leader_probe(target, cluster));
-  const std::optional<TracedOutcome> service = target.test ? std::nullopt : std::optional(client.await_service());
+  const std::optional<TracedOutcome> service =
+      sends_requests(target) ? std::optional(client.await_service()) : std::nullopt;
   if (!target.leader && service && service->ok()) report(check_leader_probe(target, cluster));
   if (!target.roles.empty()) report(check_groups(target, cluster));
   report(check_status_probe(target, cluster));
@@ -171,7 +173,8 @@ int check_target(const TargetCheck& check) {
       },
       network);
   if (code != 0) return code;
-  if (check.target.test && print(check_test_commands(check))) return static_cast<int>(ExitCode::harness_failure);
+  if (!sends_requests(check.target) && print(check_test_commands(check)))
+    return static_cast<int>(ExitCode::harness_failure);
   if (check.faults) fmt::print("{}\n", for_terminal(check_determinism(check)));
   std::vector<std::string> skipped;
   std::istringstream labels(skipped_file.read_at(0, skipped_file.size()));

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 #include <string.h>
 
+#include "harness/cluster/commands/test_template.h"
 #include "harness/cluster/probes/node_probe.h"
 
 namespace ordeal::harness {
@@ -131,11 +132,8 @@ std::string explain(const Target& target) {
   text += line("leader",
                target.leader ? leader_text(*target.leader) : "no probe; inferred from traffic, redirects and writes");
   text += line("clients", fmt::format("connect to {}{}", target.endpoint, target.tls.endpoint ? " with TLS" : ""));
-  if (target.test) {
-    for (const TestCommand& command : target.test->commands)
-      text += line(command.name, fmt::to_string(fmt::join(command.arguments, " ")));
-    if (target.test->commands.empty()) text += line("template", target.test->template_directory);
-  }
+  for (const TestCommand& command : test_commands(target))
+    text += line(command.name, fmt::to_string(fmt::join(command.arguments, " ")));
   text += line("status", status_text(target));
   for (const auto& [reads, promises] : target.promises) {
     text += line("consistency",

@@ -14,7 +14,7 @@ Generator::Absence Generator::fail(const Names& nodes, Failure failure) {
   Names others = without(with_non_voters(voters_), nodes);
   if (others.empty()) others = nodes.size() > 1 ? nodes : Names{std::string(nemesis::clients_name)};
   const bool cuts = failure == Failure::partition || failure == Failure::one_way_partition;
-  if (cuts && others.front() == nemesis::clients_name && target_.gaps.contains(Facility::namespaces))
+  if (cuts && others.front() == nemesis::clients_name && !capabilities_.can(Capability::cut_off_clients))
     failure = Failure::pause;
   switch (failure) {
     case Failure::kill:
@@ -24,7 +24,7 @@ Generator::Absence Generator::fail(const Names& nodes, Failure failure) {
     case Failure::power_failure:
       return {nodes, fail_power(nodes, /*torn=*/one_in(2)), Activity::restart};
     case Failure::disk_error: {
-      if (one_in(3) && offers(target_, {nemesis::DiskFullSpec{}})) return {nodes, inject(nemesis::DiskFull{}, nodes)};
+      if (one_in(3) && capabilities_.can({nemesis::DiskFullSpec{}})) return {nodes, inject(nemesis::DiskFull{}, nodes)};
       const DiskCall call =
           random_.one_of(std::array{DiskCall::write, DiskCall::write, DiskCall::fsync, DiskCall::rename});
       return {nodes, inject(nemesis::IoError{.selector = {}, .call = call}, nodes)};
@@ -136,8 +136,8 @@ void Generator::heal_everything() {
 // Only one node of a bare majority survives, and one of its files is corrupted. That node may never start again, so no
 // episode can follow.
 void Generator::corrupt_bare_majority() {
-  const bool is_offered =
-      !target_.corruptible.empty() && why_excluded(nemesis::FaultSpec{nemesis::CorruptFileSpec{}}, target_).empty();
+  const bool is_offered = capabilities_.can(Capability::detect_corruption) &&
+                          capabilities_.can({nemesis::CorruptFileSpec{.kinds = {nemesis::CorruptKind::wipe}}});
   if (!is_offered || !profile_.has_disk_faults || largest_minority() == 0 || one_in(3)) return;
   if (is_mostly_idle()) switch_load(false);
   const auto [behind, loyal] = split(shuffled(followers()), largest_minority());

@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 
 std::vector<script::Step> Generator::generate() && {
   constexpr std::size_t max_steps = 19'000;  // leaves room for the end within what a scenario file may have
-  const std::vector<Activity> activities = supported_activities(target_);
+  const std::vector<Activity> activities = supported_activities(capabilities_);
   voters_ = nemesis::VotingGroup::of_cluster(node_names(profile_.settings.nodes)).voters();
   if (is_mostly_idle()) switch_load(false);
   await_leader();

@@ -18,7 +18,6 @@
 #include "harness/spec/generate/profile.h"
 #include "harness/spec/generate/swept_script.h"
 #include "harness/spec/target/capabilities.h"
-#include "harness/spec/target/target.h"
 #include "nemesis/plan/draw.h"
 #include "nemesis/plan/voting_group.h"
 
@@ -27,8 +26,8 @@ namespace ordeal::harness::generate {
 class Generator : Builder {
  public:
   // The arguments must outlive it.
-  Generator(const Profile& profile, const Target& target, nemesis::Draw& random)
-      : profile_(profile), target_(target), random_(random) {}
+  Generator(const Profile& profile, const Capabilities& capabilities, nemesis::Draw& random)
+      : profile_(profile), capabilities_(capabilities), random_(random) {}
 
   std::vector<script::Step> generate() &&;
   SweptScript generate_short(PreparedState state) &&;  // with the profile's focus as its activity
@@ -207,7 +206,8 @@ class Generator : Builder {
   bool is_mostly_idle() const { return profile_.theme != nullptr || profile_.is_storm; }
 
   const Profile& profile_;
-  const Target& target_;
+  const Capabilities capabilities_;
+  const Target& target_ = capabilities_.target;
   nemesis::Draw& random_;
 
   // No two names in these three lists stand for the same node.

@@ -135,7 +135,7 @@ Activity Generator::next_activity() {
   const bool has_majority = present().size() >= majority();
   if (has_majority && !contains(present(), leader_) && one_in(2)) return Activity::election;
   if (!absences_.empty() && (!has_majority || !contains(present(), leader_) || !one_in(3))) return Activity::catch_up;
-  return one_in(2) ? profile_.focus : random_.one_of(supported_activities(target_));
+  return one_in(2) ? profile_.focus : random_.one_of(supported_activities(capabilities_));
 }
 
 void Generator::perform(Activity activity) {
@@ -312,7 +312,7 @@ std::optional<nemesis::Trigger> Generator::interruption_point(const Interruptibl
   const milliseconds work_time =
       writes ? 200ms : timeouts(200) + 300ms + (moves_data ? profile_.transfer_time / 4 : 0ms);
   const nemesis::Trigger trigger{.events = {event}, .within = work_time + lag_};
-  return why_unsupported(trigger, target_).empty() ? std::optional(trigger) : std::nullopt;
+  return capabilities_.can(trigger) ? std::optional(trigger) : std::nullopt;
 }
 
 Names Generator::victims_around(const std::string& subject) {

@@ -71,7 +71,7 @@ void Generator::run_each_action() {
   }
 }
 
-std::vector<SweptScript> short_scripts(std::uint64_t seed, const Target& target) {
+std::vector<SweptScript> short_scripts(std::uint64_t seed, const Capabilities& capabilities) {
   using enum Activity;
   using enum PreparedState;
   constexpr std::pair<Activity, PreparedState> combinations[]{{replication, behind},
@@ -90,16 +90,16 @@ std::vector<SweptScript> short_scripts(std::uint64_t seed, const Target& target)
                                                               {membership_change, learner},
                                                               {leadership_transfer, behind},
                                                               {action, level}};
-  const std::vector<Activity> supported = supported_activities(target);
+  const std::vector<Activity> supported = supported_activities(capabilities);
   std::vector<SweptScript> all;
   nemesis::Draw random(seed);
   for (auto [activity, state] : combinations) {
-    const Profile profile = swept_profile(activity, target, random);
+    const Profile profile = swept_profile(activity, capabilities, random);
     const bool can_fail = profile.settings.nodes >= 3;
     if (!can_fail && state == behind && (activity == replication || activity == snapshot_save)) state = level;
     if (std::ranges::count(supported, activity) == 0 || (!can_fail && state != level)) continue;
     if (activity == membership_change && profile.settings.spares == 0) continue;
-    all.push_back(Generator(profile, target, random).generate_short(state));
+    all.push_back(Generator(profile, capabilities, random).generate_short(state));
   }
   return all;
 }

@@ -225,7 +225,7 @@ void Generator::make_move(const Storm& storm, Move move) {
     }
     case Move::action:
       if (!target_.roles.empty()) fail_other_role();
-      if (std::ranges::count(supported_activities(target_), Activity::action) > 0) start_action(victims.front());
+      if (std::ranges::count(supported_activities(capabilities_), Activity::action) > 0) start_action(victims.front());
       return;
   }
 }

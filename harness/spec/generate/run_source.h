@@ -1,0 +1,28 @@
+// The sources of runs that are not files: the generators, and the sweep. Pure; any thread.
+
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "harness/spec/script/script.h"
+#include "harness/spec/target/capabilities.h"
+
+namespace ordeal::harness {
+
+struct RunSource {
+  std::string_view name{}, description{};  // without a description, it is not offered for completion
+  script::Script (*generate)(std::uint64_t seed, const Capabilities& capabilities) = nullptr;
+  // Its runs are independent samples, and consecutive seeds cycle through its main choices.
+  bool is_search = false;
+  bool is_sweep = false;           // each run is the next attempt of a sweep, which needs a simulation
+  bool measures_growth = false;    // its runs are long, and need real time
+  bool is_released_alias = false;  // campaigns of earlier versions list it beside `random`
+};
+
+std::span<const RunSource> run_sources();
+// By its current or a former name. For any other name, which is that of a file, all members are empty.
+const RunSource& source_named(std::string_view name);
+
+}  // namespace ordeal::harness
