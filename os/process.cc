@@ -33,6 +33,7 @@
 
 #ifdef BOOST_PROCESS_V2_SEPARATE_COMPILATION
 #include <boost/process/v2/src.hpp>
+#include "os/exit_status.h"
 #endif
 
 namespace ordeal::os {
@@ -300,6 +301,16 @@ bool has_ended(pid_t child) {
   siginfo_t info{};
   if (::waitid(P_PID, static_cast<id_t>(child), &info, WEXITED | WNOHANG | WNOWAIT) != 0) return true;
   return info.si_pid == child && info.si_code != CLD_TRAPPED;  // a stop is reported if any of our threads traces it
+}
+
+ExitStatus::ExitStatus(std::string text) : text_(std::move(text)) {
+  int number = 0;
+  if (std::sscanf(text_.c_str(), "signal %3d", &number) == 1) signal_ = number;     // NOLINT(cert-err34-c)
+  if (std::sscanf(text_.c_str(), "exit status %3d", &number) == 1) code_ = number;  // NOLINT(cert-err34-c)
+}
+
+bool ExitStatus::came_from_outside() const {
+  return signal_ == SIGHUP || signal_ == SIGINT || signal_ == SIGKILL || signal_ == SIGTERM;
 }
 
 std::string describe_status(int wait_status) {

@@ -13,6 +13,8 @@
 #include <stdexcept>
 #include <system_error>
 #include <thread>
+#include <tuple>
+#include "os/exit_status.h"
 
 namespace ordeal::os {
 namespace {
@@ -31,6 +33,19 @@ TEST(Process, GetsItsInputEnvironmentAndDirectoryAndReportsOutputAndStatus) {
   const Completed result = run(command, hang_limit, input);
   EXPECT_EQ(describe_status(result.wait_status), "exit status 3");
   EXPECT_TRUE(result.output == input + "replaced\n/proc\n");
+}
+
+TEST(ExitStatus, IsParsedOnceFromItsStoredForm) {
+  const std::tuple<ExitStatus, std::optional<int>, std::optional<int>, bool> rows[]{{"exit status 0", 0, {}, false},
+                                                                                    {"exit status 134", 134, {}, true},
+                                                                                    {"signal 6", {}, 6, true},
+                                                                                    {"signal 11", {}, 11, false},
+                                                                                    {"never started", {}, {}, false}};
+  for (const auto& [status, code, signal, aborted] : rows) {
+    EXPECT_EQ(status.code(), code) << status.text();
+    EXPECT_EQ(status.signal(), signal) << status.text();
+    EXPECT_EQ(status.means_signal(SIGABRT), aborted) << status.text();
+  }
 }
 
 TEST(Process, IsKilledAtTheTimeout) {

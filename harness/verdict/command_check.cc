@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <span>
 
+#include <csignal>
 #include "checker/pipeline/check_kind.h"
 #include "harness/record/events/crash_report.h"
 #include "harness/record/events/reason_for_end.h"
@@ -28,7 +29,6 @@ CommandFailure failure_of_exit(const CommandEvent& command) {
       R"(^\S*sh: (\d+: )?(cannot|Can't) open |Unable to access jarfile|Can't open perl script)");
   static const RE2 missing_code_before_end(R"(^\S+: (line )?\d+: [Ss]yntax error|^Error: Cannot find module '|)"
                                            R"(^Error: Could not find or load main class|\(LoadError\)$)");
-  static const RE2 killed("signal (1|2|9|15)|exit status 137"), not_executable("exit status 12[67]");
   static const RE2 exception(
       R"(^(Traceback \(most recent|Exception in thread|\s+File ".*", line \d|\s+at .*\.[a-z]+:\d+(:\d+|\))))");
   static const RE2 assertion(R"(Assertion(Failed)?Error|[Aa]ssertion .*failed)");
@@ -38,16 +38,17 @@ CommandFailure failure_of_exit(const CommandEvent& command) {
                                    [&](const std::string& one) { return RE2::PartialMatch(one, pattern); });
     return line == lines.rend() ? "" : *line;
   };
-  const std::string last = lines.empty() ? "" : lines.back(), status = " (" + command.status + ")";
+  const std::string last = lines.empty() ? "" : lines.back(), status = fmt::format(" ({})", command.status);
   if (const std::string line = last_match(assertion); !line.empty())
     return {Verdict::invalid, "failed an assertion", line};
-  if (RE2::FullMatch(command.status, killed))
+  if (command.status.came_from_outside() || command.status.means_signal(SIGKILL))
     return {Verdict::unknown, "was killed" + status, "",
             "look for a `kill 0`, a lack of memory, or a computation beyond `test.within`"};
   if (const std::string line = last_match(missing_code_before_end);
-      !line.empty() || RE2::PartialMatch(last, missing_code) || RE2::FullMatch(command.status, not_executable))
+      !line.empty() || RE2::PartialMatch(last, missing_code) || command.status.code() == 126 ||
+      command.status.code() == 127)
     return {Verdict::unknown, "could not start" + status, line.empty() ? last : line};
-  if (command.status.starts_with("signal") || is_crash_exit(command.status, lines) || !last_match(exception).empty()) {
+  if (command.status.signal() || is_crash_exit(command.status, lines) || !last_match(exception).empty()) {
     const std::string cause = crash_report({.node = {}, .status = command.status, .last_lines = lines}).cause;
     return {Verdict::unavailable, "crashed" + status, cause,
             runs_under_faults(command.kind) ? "a command that runs under faults must tolerate failed requests" : ""};
@@ -60,7 +61,7 @@ CommandFailure failure_of_command(const CommandEvent& command, const TestSpec& t
   using enum CommandEvent::State;
   if (command.has_succeeded() || command.state == stopped) return {Verdict::valid, ""};
   if (command.state == exited) return failure_of_exit(command);
-  if (command.state == not_started) return {Verdict::unknown, "could not start", command.status};
+  if (command.state == not_started) return {Verdict::unknown, "could not start", command.status.text()};
   if (command.state != timed_out) return {Verdict::unknown, "was still running when the run ended"};
   const std::string what = "did not exit within " + duration_text(test.within);
   if (!runs_under_faults(command.kind)) return {Verdict::unknown, what, "", "raise `test.within` if it needs longer"};

@@ -34,8 +34,7 @@ std::string_view why_nothing_is_proven(const RunStages& stages) {
 // Was the node ended by the signal that interrupted the run? To end a job or a service, all its processes are
 // signalled: the nodes, and the harness, which notices it a little later. A crash is always the node's own.
 bool was_signalled(const NodeExit& exit, std::chrono::nanoseconds interrupted) {
-  const bool crashed = exit.status.starts_with("signal") && exit.status != "signal 15" && exit.status != "signal 2" &&
-                       exit.status != "signal 1" && exit.status != "signal 9";
+  const bool crashed = exit.status.signal() && !exit.status.came_from_outside();
   return !crashed && exit.time >= interrupted - std::chrono::seconds(1);
 }
 

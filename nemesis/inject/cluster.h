@@ -19,6 +19,7 @@
 #include "nemesis/plan/cluster_view.h"
 #include "nemesis/plan/event.h"
 #include "nemesis/plan/fault.h"
+#include "os/exit_status.h"
 
 namespace ordeal::nemesis {
 
@@ -81,10 +82,10 @@ class Cluster {
 
   // Announces that the node's exit is wanted, so that the target is not blamed for it. Call it before the signal.
   virtual void expect_exit(const Node& node) = 0;
-  // Waits until no process of the node is left. Returns how it ended ("signal 9", "exit status 0"); nullopt: not yet.
-  virtual std::optional<std::string> await_exit(const Node& node, std::chrono::milliseconds within) = 0;
+  // Waits until no process of the node is left. Returns how it ended; nullopt: not yet.
+  virtual std::optional<os::ExitStatus> await_exit(const Node& node, std::chrono::milliseconds within) = 0;
   // How the process that was started has ended, even if others of the node go on; nullopt: it runs.
-  virtual std::optional<std::string> end_of(const Node& node) { return await_exit(node, {}); }
+  virtual std::optional<os::ExitStatus> end_of(const Node& node) { return await_exit(node, {}); }
   // Starts a node that is not running. Returns as soon as the process exists, ready or not. Throws if it cannot be
   // started.
   virtual void start(const Node& node) = 0;

@@ -22,7 +22,7 @@ bool does_not_come_back(const NodeExit& crash, const Results& results) {
   const auto ended_it = [&](const NodeExit& earlier) {
     return earlier.node == crash.node && earlier.expected && earlier.time < crash.time;
   };
-  return crash.status.starts_with("exit status") && std::ranges::any_of(results.exits, ended_it);
+  return crash.status.code() && std::ranges::any_of(results.exits, ended_it);
 }
 
 // When the finding was true at the latest: as its witness says, or else at the end of the load, which it caused.

@@ -34,9 +34,12 @@ CommandProcess::CommandProcess(CommandSite& site, const TestCommand& command, in
     process_.emplace(launch(line, site.sandbox(), socket.get()));
   } catch (const std::system_error& error) {
     state_.state = CommandEvent::State::not_started;
-    state_.status = printable(error.what());
-    if (os::open_file(line.arguments.front()).read_at(0, 2) == "#!" && error.code().value() == ENOENT)
-      state_.status += "; the interpreter in its first line is missing, or the file has Windows line endings";
+    const bool lacks_interpreter =
+        os::open_file(line.arguments.front()).read_at(0, 2) == "#!" && error.code().value() == ENOENT;
+    state_.status =
+        printable(error.what()) +
+        (lacks_interpreter ? "; the interpreter in its first line is missing, or the file has Windows line endings"
+                           : "");
   }
   output_.write_end.close();
 }

@@ -166,7 +166,7 @@ void NodeProcesses::expect_removal(const nemesis::Node& name) {
   permit_exit(name, being_removed);
 }
 
-std::optional<std::string> NodeProcesses::await_exit(const nemesis::Node& name, milliseconds within) {
+std::optional<os::ExitStatus> NodeProcesses::await_exit(const nemesis::Node& name, milliseconds within) {
   const Node& node = at(name);
   const auto deadline = steady_clock::now() + within;
   std::unique_lock lock(mutex_);
@@ -182,7 +182,7 @@ std::optional<std::string> NodeProcesses::await_exit(const nemesis::Node& name, 
   }
 }
 
-std::optional<std::string> NodeProcesses::end_of(const nemesis::Node& name) {
+std::optional<os::ExitStatus> NodeProcesses::end_of(const nemesis::Node& name) {
   const Node& node = at(name);
   const std::lock_guard lock(mutex_);
   return node.running ? std::nullopt : std::optional(node.status);

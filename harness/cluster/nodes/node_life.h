@@ -68,7 +68,7 @@ struct NodeProcesses::Node {
   bool awaits_restart = false;                          // after such a crash
   // Since when it has been ready in its present life, if that is watched.
   std::optional<std::chrono::steady_clock::time_point> ready;
-  std::string status = "never started";     // or how it ended last
+  os::ExitStatus status = "never started";  // or how it ended last
   std::unique_ptr<nemesis::NodeDisk> disk;  // nullptr: not watched. Has its own lock, which is taken before mutex_
 };
 

@@ -110,8 +110,8 @@ std::vector<NodeProcesses::Unready> NodeProcesses::unready(std::chrono::nanoseco
   std::vector<Unready> exited, late;
   for (const nemesis::Node& node : nodes) {
     if (const auto how = end_of(node)) {
-      const char* hint = *how == "exit status 0" ? "; a server must stay in the foreground" : "";
-      exited.push_back({node, "exited before all nodes were ready: " + *how + hint});
+      const char* hint = how->code() == 0 ? "; a server must stay in the foreground" : "";
+      exited.push_back({node, "exited before all nodes were ready: " + how->text() + hint});
     }
     if (reasons[node].empty()) continue;
     late.push_back({node, fmt::format("not ready after {:g} s: {}", in_seconds(within), reasons[node])});

@@ -157,8 +157,8 @@ class NodeProcesses : public nemesis::Cluster {
   // that line as its `last_lines`. This outlasts a restart, which may come just before the failpoint is enabled.
   void expect_crash(const nemesis::Node& node, const std::string& role, const std::string& pattern);
   void restart_after_expected_crashes();  // throws like start()
-  std::optional<std::string> await_exit(const nemesis::Node& node, std::chrono::milliseconds within) override;
-  std::optional<std::string> end_of(const nemesis::Node& node) override;
+  std::optional<os::ExitStatus> await_exit(const nemesis::Node& node, std::chrono::milliseconds within) override;
+  std::optional<os::ExitStatus> end_of(const nemesis::Node& node) override;
   // Same command line and data folder as before, unless set_version() changed something. First kills what is left of
   // the previous life. Throws ClusterError if the node is running or cannot be executed. Does nothing for a spare.
   void start(const nemesis::Node& node) override;

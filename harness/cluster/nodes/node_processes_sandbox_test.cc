@@ -89,7 +89,7 @@ std::string file_of(const FakeCluster& cluster, const std::string& node) {
 std::vector<std::string> unexpected_exits_in_sandbox(const FakeCluster& cluster) {
   std::vector<std::string> found;
   for (const NodeExit& exit : cluster.processes->exits())
-    if (!exit.expected) found.push_back(exit.node + ": " + exit.status);
+    if (!exit.expected) found.push_back(exit.node + ": " + exit.status.text());
   return found;
 }
 

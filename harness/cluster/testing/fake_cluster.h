@@ -90,7 +90,7 @@ class FakeCluster {
   }
 
   // Announces the node's exit and kills it; returns how it ended.
-  std::optional<std::string> kill_as_announced(const std::string& node) {
+  std::optional<os::ExitStatus> kill_as_announced(const std::string& node) {
     processes->expect_exit(node);
     kill_all(*processes, node, SIGKILL);
     return processes->await_exit(node, long_enough);

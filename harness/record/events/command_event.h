@@ -10,6 +10,7 @@
 
 #include "checker/event.h"
 #include "harness/spec/target/test_spec.h"
+#include "os/exit_status.h"
 
 namespace ordeal::harness {
 
@@ -26,11 +27,11 @@ struct CommandEvent {
   CommandKind kind = CommandKind::first;
   State state = State::declared;
   std::int64_t number = 0;                // of the invocation, from 1
-  std::string status{};                   // "exit status 1", or why it did not start
+  os::ExitStatus status{};                // or why it did not start
   std::vector<std::string> last_lines{};  // printable and redacted; none after a success
   std::chrono::nanoseconds monotonic{0};  // CLOCK_MONOTONIC at the event
 
-  bool has_succeeded() const { return state == State::exited && status == "exit status 0"; }
+  bool has_succeeded() const { return state == State::exited && status.code() == 0; }
 };
 
 checker::Event to_event(const CommandEvent& command);

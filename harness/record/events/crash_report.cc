@@ -9,6 +9,7 @@
 #include <set>
 #include <span>
 
+#include <csignal>
 #include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
@@ -96,7 +97,7 @@ class CrashDump {
  private:
   static constexpr int longest_gap = 12;  // ordinary lines between two parts of one crash report
 
-  bool aborted() const { return status_ == "signal 6" || status_ == "exit status 134"; }
+  bool aborted() const { return status_.means_signal(SIGABRT); }
 
   // The lines of the last crash report that announce it. None if the program went on logging, and so survived it.
   std::vector<std::size_t> announcements() const {
@@ -118,7 +119,7 @@ class CrashDump {
 
   // A program may shut down in good order after an error, but it aborts at once. Other signals come unannounced.
   bool blame_error_before(std::size_t end) {
-    int reach = aborted() ? 1 : status_.starts_with("signal") ? 0 : 50;
+    int reach = aborted() ? 1 : status_.signal() ? 0 : 50;
     for (std::size_t at = end; at-- > 0 && reach > 0;) {
       if (kinds_[at] == DumpLine::plain) --reach;
       if (kinds_[at] != DumpLine::error) continue;
@@ -154,7 +155,7 @@ class CrashDump {
     }
   }
 
-  const std::string& status_;
+  const os::ExitStatus& status_;
   const std::vector<std::string>& lines_;
   std::vector<DumpLine> kinds_;
   std::set<std::size_t> quoted_;
@@ -164,12 +165,12 @@ class CrashDump {
 }  // namespace
 
 CrashReport crash_report(const NodeExit& exit) {
-  return exit.status == "signal 9" ? CrashReport() : CrashDump(exit).report();  // SIGKILL comes from outside
+  return exit.status.signal() == SIGKILL ? CrashReport() : CrashDump(exit).report();  // SIGKILL comes from outside
 }
 
 std::string crash_text(const NodeExit& exit) {
   const CrashReport report = crash_report(exit);
-  std::string text = exit.status + (report.cause.empty() ? "" : ": " + elided(report.cause, 300));
+  std::string text = exit.status.text() + (report.cause.empty() ? "" : ": " + elided(report.cause, 300));
   if (!report.frames.empty()) text += fmt::format(" (stack: {})", fmt::join(report.frames, " < "));
   return text;
 }

@@ -58,19 +58,18 @@ std::optional<std::size_t> line_that_says_why(const std::vector<std::string>& li
   return complaint && lines.size() - *complaint <= orderly_end ? complaint : std::nullopt;
 }
 
-bool crashed_during_setup(const std::string& status, const std::vector<std::string>& last_lines) {
+bool crashed_during_setup(const os::ExitStatus& status, const std::vector<std::string>& last_lines) {
   // Only from the line that gives the reason on: a starting server may well mention a missing file before it.
   const auto reason = static_cast<std::ptrdiff_t>(line_that_says_why(last_lines).value_or(last_lines.size()));
   const std::vector<std::string> ending(last_lines.begin() + reason, last_lines.end());
   return !last_with(ending, usage_or_environment) && is_crash_exit(status, last_lines);
 }
 
-bool is_crash_exit(const std::string& status, const std::vector<std::string>& last_lines) {
+bool is_crash_exit(const os::ExitStatus& status, const std::vector<std::string>& last_lines) {
   for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP}) {
-    if (status == "signal " + std::to_string(signal)) return true;
-    if (status == "exit status " + std::to_string(128 + signal)) return true;
+    if (status.means_signal(signal)) return true;
   }
-  return status.starts_with("exit status") && last_with(last_lines, runtime_crashes).has_value();
+  return status.code() && last_with(last_lines, runtime_crashes).has_value();
 }
 
 std::optional<std::string> final_crash_line(const std::vector<std::string>& lines,

@@ -12,6 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "os/exit_status.h"
+
 namespace ordeal::harness {
 
 // The index of that line: the last one by which a runtime or a logger announces an end (a panic, a failed assertion, an
@@ -24,11 +26,11 @@ std::string reason_for_end(const std::vector<std::string>& lines);
 
 // Whether a program has crashed: by a signal such as SIGSEGV, which a wrapper script reports as exit status 128 + n, or
 // with a panic of its runtime.
-bool is_crash_exit(const std::string& status, const std::vector<std::string>& last_lines);
+bool is_crash_exit(const os::ExitStatus& status, const std::vector<std::string>& last_lines);
 
 // Like is_crash_exit(), but false if the last lines blame the command line or the machine, since some programs abort or
 // panic when they reject an option or cannot bind a port.
-bool crashed_during_setup(const std::string& status, const std::vector<std::string>& last_lines);
+bool crashed_during_setup(const os::ExitStatus& status, const std::vector<std::string>& last_lines);
 
 // The last line that matches the regular expression, unless later lines show that the program ended for another reason,
 // or `other_stream`, which it wrote at about the same time, announces another crash.

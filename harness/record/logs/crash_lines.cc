@@ -33,7 +33,7 @@ std::vector<CrashReport> crash_reports_in(const std::filesystem::path& node, con
         if (life.size() > max_crash_lines) life.pop_front();
       } else if (line.substr(harness_mark.size()).starts_with(starting_mark)) {
         life.clear();
-      } else if (line.ends_with(exits[next]->status + std::string(unexpected_mark))) {
+      } else if (line.ends_with(exits[next]->status.text() + std::string(unexpected_mark))) {
         NodeExit whole = *exits[next];
         whole.last_lines.clear();
         for (const std::string& text : life) whole.last_lines.push_back(printable(text));

@@ -24,14 +24,13 @@ std::string signature_slug(const std::string& text, std::size_t longest) {
   return slug;
 }
 
-std::string status_signature(const std::string& status) {
+std::string status_signature(const os::ExitStatus& status) {
   static const std::map<int, std::string> names{{4, "sigill"},  {6, "sigabrt"},  {7, "sigbus"},  {8, "sigfpe"},
                                                 {9, "sigkill"}, {11, "sigsegv"}, {13, "sigpipe"}};
   for (const auto& [number, name] : names) {
-    if (status == "signal " + std::to_string(number) || status == "exit status " + std::to_string(128 + number))
-      return name;
+    if (status.means_signal(number)) return name;
   }
-  return status.starts_with("signal") ? "signal" : "exit";
+  return status.signal() ? "signal" : "exit";
 }
 
 // Rust prints no stack by default. The line number counts only for the standard library's own messages, since any edit

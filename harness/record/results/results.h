@@ -16,6 +16,7 @@
 
 #include "checker/event.h"
 #include "checker/verdict.h"
+#include "os/exit_status.h"
 
 namespace ordeal::harness {
 
@@ -47,8 +48,8 @@ struct Latencies {  // of the operations that returned ok
 struct NodeExit {
   std::string node;
   std::chrono::nanoseconds time{0};
-  bool expected = true;                 // the nemesis did it
-  std::string status;                   // "signal 9", "exit status 1"
+  bool expected = true;  // the nemesis did it
+  os::ExitStatus status;
   std::vector<std::string> last_lines;  // of its output, with an unexpected exit
   bool operator==(const NodeExit&) const = default;
 };

@@ -24,6 +24,7 @@
 
 #include "checker/verdict.h"
 #include "harness/spec/schema/config_error.h"
+#include "os/exit_status.h"
 
 namespace ordeal::harness {
 
@@ -58,6 +59,7 @@ class JsonReader {
   void read(std::uint64_t& into) const;
   void read(std::chrono::nanoseconds& into) const;
   void read(std::string& into) const { into = text(); }
+  void read(os::ExitStatus& into) const { into = text(); }
   void read(checker::Verdict& into) const;
   void read(checker::EventType& into) const;
   void read(checker::Value& into) const;
@@ -110,6 +112,7 @@ struct JsonWriter {
   boost::json::value operator()(double number) const { return boost::json::value(number); }
   boost::json::value operator()(std::chrono::nanoseconds time) const { return (*this)(std::int64_t{time.count()}); }
   boost::json::value operator()(const std::string& bytes) const;
+  boost::json::value operator()(const os::ExitStatus& status) const { return (*this)(status.text()); }
   boost::json::value operator()(checker::Verdict verdict) const;
   boost::json::value operator()(const checker::Event& event) const;
   boost::json::value operator()(const checker::Value& value) const;

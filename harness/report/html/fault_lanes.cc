@@ -149,7 +149,7 @@ void FaultLanes::draw_exits(Svg& svg, double y) const {
   for (std::size_t at = 0; at < std::min(exits_.size(), most_exit_marks); ++at) {
     const NodeExit& exit = exits_[at];
     const double x = frame_.x(exit.time);
-    const std::string words = elided(for_terminal(exit.node + ": " + exit.status), 80);
+    const std::string words = elided(for_terminal(exit.node + ": " + exit.status.text()), 80);
     const std::string triangle = fmt::format("M{} {}h10l-5 9z", coordinate(x - 5), coordinate(y + 4));
     svg.path(triangle, "exit-mark", words + " at " + duration_text(exit.time));
     const double end = x + 10 + text_width(words, 11);

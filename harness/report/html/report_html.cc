@@ -256,7 +256,7 @@ Markup exit_table(std::vector<NodeExit> exits, const ReportLinks& links) {
   table.columns = {{"node"}, {"time", "number"}, {"status"}, {"expected"}, {"logs and last lines"}};
   std::ranges::stable_sort(exits, {}, &NodeExit::expected);
   for (const NodeExit& exit : exits) {
-    table.add({exit.node, duration_text(exit.time), exit.status, yes_or_no(exit.expected),
+    table.add({exit.node, duration_text(exit.time), exit.status.text(), yes_or_no(exit.expected),
                node_logs(exit.node, links, exit.last_lines)},
               exit.expected ? "" : "bad");
   }

@@ -289,7 +289,7 @@ class Agent {
     files_->send_outputs();
     tell({{{"event", "ended"},
            {"expected", exit.expected ? 1 : 0},
-           {"status", exit.status},
+           {"status", exit.status.text()},
            {"last_lines", boost::json::value_from(exit.last_lines)}}});
   }
 

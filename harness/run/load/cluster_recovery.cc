@@ -18,8 +18,8 @@ constexpr const char* refusal = "it shut down after a fault corrupted one of its
 bool refuses(NodeProcesses& cluster, const nemesis::Node& node, std::chrono::milliseconds within) {
   const nemesis::NodeDisk* disk = cluster.disk(node);
   if (disk == nullptr || !disk->damaged()) return false;
-  const std::optional<std::string> end = cluster.await_exit(node, within);
-  return end && !end->starts_with("signal");
+  const std::optional<os::ExitStatus> end = cluster.await_exit(node, within);
+  return end && !end->signal();
 }
 
 }  // namespace

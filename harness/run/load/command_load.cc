@@ -115,7 +115,7 @@ void CommandLoad::record(CommandEvent event) {
                                        event.state == started     ? "started"
                                        : event.state == stopped   ? "was stopped"
                                        : event.state == timed_out ? "timed out"
-                                                                  : "ended: " + event.status);
+                                                                  : "ended: " + event.status.text());
   site_.log(fmt::format("{}{} at {:.3f} s\n", harness_mark, text, time.count()));
   const bool runs_once = !runs_under_faults(event.kind) || event.kind == CommandKind::singleton_driver;
   if (is_failure || runs_once) session_.say(text);

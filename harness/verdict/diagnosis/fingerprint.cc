@@ -104,15 +104,13 @@ std::string shape_of(const Witness& witness) {
 
 // What a node wrote last before a signal ended it is chance, unless it says why.
 std::string reason_of(const NodeExit& crash) {
-  const bool is_wordless =
-      crash.last_lines.empty() || (crash.status.starts_with("signal") && !line_that_says_why(crash.last_lines));
-  return is_wordless ? crash.status : reason_for_end(crash.last_lines);
+  const bool is_wordless = crash.last_lines.empty() || (crash.status.signal() && !line_that_says_why(crash.last_lines));
+  return is_wordless ? crash.status.text() : reason_for_end(crash.last_lines);
 }
 
 // The last line of a node that exits with an error is likely its message, even if it has no telltale word.
 std::string crash_anomaly(const NodeExit& crash) {
-  const bool has_message =
-      crash_report(crash).cause.empty() && !crash.last_lines.empty() && crash.status != "exit status 0";
+  const bool has_message = crash_report(crash).cause.empty() && !crash.last_lines.empty() && crash.status.code() != 0;
   const std::string signature = crash_signature(crash);
   const std::string message = has_message && signature == "exit" ? line_signature(crash.last_lines.back()) : "";
   return (message.empty() ? signature : message).substr(0, longest_anomaly);

@@ -275,7 +275,7 @@ void DiskInjector::heal_disk_fault(std::uint64_t id, const Active& active, Findi
 }
 
 void DiskInjector::start_if_it_ended(std::uint64_t id, const Node& node, Findings& findings) {
-  std::optional<std::string> end = cluster_.await_exit(node, end_bound);
+  std::optional<os::ExitStatus> end = cluster_.await_exit(node, end_bound);
   // A program beside it that goes on, such as Redis' Sentinel, hides the end of the node.
   if (!end) end = cluster_.end_of(node);
   if (!end) {

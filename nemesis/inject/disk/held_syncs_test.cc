@@ -24,7 +24,7 @@ class OneNode : public InertCluster {
   std::vector<pid_t> processes(const Node&) const override {
     return state_of(process_) == ProcessState::gone ? std::vector<pid_t>() : std::vector{process_};
   }
-  std::optional<std::string> await_exit(const Node& node, std::chrono::milliseconds within) override {
+  std::optional<os::ExitStatus> await_exit(const Node& node, std::chrono::milliseconds within) override {
     for (const auto end = std::chrono::steady_clock::now() + within; !processes(node).empty();) {
       if (std::chrono::steady_clock::now() > end) return std::nullopt;
       std::this_thread::sleep_for(std::chrono::milliseconds(1));

@@ -82,7 +82,7 @@ class ProcessInjector final : public Injector {
 
   void take_down(std::uint64_t id, Kind kind, const Nodes& nodes, Findings& findings);
   bool await_end(const Node& node, Kind kind, Findings& findings);
-  std::optional<std::string> end_by_force(const Node& node);
+  std::optional<os::ExitStatus> end_by_force(const Node& node);
   void bring_up(std::uint64_t id, const Node& node, Findings& findings);
   bool end_program(const Node& node, const std::string& name, Findings& findings);
   void bring_back(std::uint64_t id, const Node& node, const std::string& name, Findings& findings);
@@ -154,7 +154,7 @@ void ProcessInjector::take_down(std::uint64_t id, Kind kind, const Nodes& nodes,
 }
 
 bool ProcessInjector::await_end(const Node& node, Kind kind, Findings& findings) {
-  std::optional<std::string> end;
+  std::optional<os::ExitStatus> end;
   if (kind == Kind::stop) {
     end = cluster_.await_exit(node, exit_bound);
     if (!end)
@@ -173,9 +173,9 @@ bool ProcessInjector::await_end(const Node& node, Kind kind, Findings& findings)
 }
 
 // A child that was forked while the others were being killed has to be found and killed as well.
-std::optional<std::string> ProcessInjector::end_by_force(const Node& node) {
+std::optional<os::ExitStatus> ProcessInjector::end_by_force(const Node& node) {
   const auto deadline = steady_clock::now() + exit_bound;
-  std::optional<std::string> end;
+  std::optional<os::ExitStatus> end;
   do {
     signal_all(node, cluster_.processes(node), SIGKILL);
     end = cluster_.await_exit(node, milliseconds(100));

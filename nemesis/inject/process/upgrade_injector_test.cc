@@ -43,7 +43,7 @@ class FakeCluster final : public InertCluster {
     if (found == processes_.end() || state_of(found->second) == ProcessState::gone) return {};
     return {found->second};
   }
-  std::optional<std::string> await_exit(const Node& node, milliseconds) override {
+  std::optional<os::ExitStatus> await_exit(const Node& node, milliseconds) override {
     const auto found = processes_.find(node);
     if (found == processes_.end()) return std::nullopt;
     int status = 0;

@@ -13,7 +13,7 @@ class InertCluster : public Cluster {
   int network_namespace(const Node&) const override { return -1; }
   std::filesystem::path data_folder(const Node&) const override { return {}; }
   void expect_exit(const Node&) override {}
-  std::optional<std::string> await_exit(const Node&, std::chrono::milliseconds) override { return std::nullopt; }
+  std::optional<os::ExitStatus> await_exit(const Node&, std::chrono::milliseconds) override { return std::nullopt; }
   void start(const Node&) override {}
 };
 

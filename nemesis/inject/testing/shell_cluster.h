@@ -62,7 +62,7 @@ class ShellCluster : public InertCluster {
 
   void expect_exit(const Node& node) override { expected.push_back(node); }
 
-  std::optional<std::string> await_exit(const Node& node, milliseconds within) override {
+  std::optional<os::ExitStatus> await_exit(const Node& node, milliseconds within) override {
     for (const auto deadline = steady_clock::now() + within; !processes(node).empty();) {
       if (steady_clock::now() > deadline) return std::nullopt;
       std::this_thread::sleep_for(milliseconds(1));

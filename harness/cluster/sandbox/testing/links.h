@@ -39,7 +39,7 @@ class Links final : public nemesis::InertCluster {
     const auto found = running.find(node);
     return found == running.end() ? std::vector<pid_t>{} : std::vector{found->second};
   }
-  std::optional<std::string> await_exit(const nemesis::Node&, std::chrono::milliseconds) override { return ""; }
+  std::optional<os::ExitStatus> await_exit(const nemesis::Node&, std::chrono::milliseconds) override { return ""; }
 
   std::optional<std::uint16_t> port = std::nullopt;
   std::map<nemesis::Node, std::uint16_t> ports{};  // override `port`
