@@ -5,7 +5,7 @@ harness_library(campaign
     campaign_request.cc execute_campaign.cc
     build_identity.cc ledger.cc
     campaign.cc feature_filter.cc fitted_campaign.cc numbered_run.cc run_campaign.cc run_profile.cc run_scheduler.cc
-    study_failures.cc
+    seed_chooser.cc study_failures.cc
     coverage/assertion_coverage.cc coverage/behavior_curve.cc coverage/code_coverage.cc coverage/coverage_collector.cc
     coverage/coverage_report.cc coverage/toolchain.cc
     index/campaign_index.cc index/database.cc index/indexed_run.cc index/retention.cc

@@ -5,26 +5,13 @@
 #include <string>
 #include <utility>
 
-#include "harness/spec/schema/input_file.h"
-#include "harness/text/quantities.h"
 #include "nemesis/plan/draw.h"
 
 namespace ordeal::harness {
-namespace {
-
-constexpr int slots_per_large_run = 4;
-
-// From 0 to 1, for equally many faults.
-double similarity(const RunProfile& one, const RunProfile& other) {
-  return (std::min(one.faults, other.faults) + 1.0) / (std::max(one.faults, other.faults) + 1.0);
-}
-
-}  // namespace
 
 RunScheduler::RunScheduler(const Campaign& campaign, SchedulerOptions options, const std::vector<RunRow>& done)
     : campaign_(campaign),
       options_(std::move(options)),
-      filters_(campaign.builds.size()),
       sweeps_(open_sweeps(campaign, {.store = options_.store, .seed = options_.seed, .shard = options_.shard})) {
   for (const RunRow& row : done) {
     const auto plan = std::ranges::find(campaign.plans, row.plan, &CampaignPlan::name) - campaign.plans.begin();
@@ -33,12 +20,13 @@ RunScheduler::RunScheduler(const Campaign& campaign, SchedulerOptions options, c
                            row.seed};
   }
   // The index does not record overload, so runs without a verdict are not held against their features.
-  for (const RunRow& row : std::span(done).last(std::min(done.size(), FeatureFilter::window * filters_.size()))) {
+  for (const RunRow& row :
+       std::span(done).last(std::min(done.size(), FeatureFilter::window * campaign.builds.size()))) {
     std::optional<NumberedRun> run = numbered_run(campaign, options_.seed, row.number);
     if (run && done_.contains(row.number) && shares_.includes(done_.at(row.number).plan)) run = done_.at(row.number);
     if (!run || is_sweep(*run) || !is_conclusive(row.outcome) || campaign.plans[run->plan].name != row.plan) continue;
-    run->seed = row.seed;
-    filters_[run->build].observe_verdict(profiled(*run).profile.features, row.fingerprint);
+    seeds_.filter(run->build)
+        .observe_verdict(seeds_.with_seed({{*run}}, row.seed).front().profile.features, row.fingerprint);
   }
 }
 
@@ -80,7 +68,7 @@ NumberedRun RunScheduler::assign_by_share(NumberedRun first) {
 }
 
 void RunScheduler::schedule_round(const NumberedRun& first, std::uint64_t spare_bytes) {
-  std::map<std::string, Group> groups;               // by target
+  std::map<std::string, SeedChooser::Group> groups;  // by target
   std::map<std::string, std::uint64_t> begun_seeds;  // of the groups that an interruption has left incomplete
   for (NumberedRun run = first; run.build < campaign_.builds.size(); ++run.build, ++run.number) {
     const std::string& target = campaign_.builds[run.build].target;
@@ -92,110 +80,37 @@ void RunScheduler::schedule_round(const NumberedRun& first, std::uint64_t spare_
       groups[target].push_back({.run = run});
     }
   }
+  std::vector<RunProfile> running;
+  for (const auto& [number, one] : running_) running.push_back(one.profile);
+  const auto has_slot = [&](const RunProfile& next) {
+    return large_runs_.admits(next, running, left_.value_or(campaign_.budget));
+  };
   for (const auto& [target, group] : groups) {
-    const Group chosen = begun_seeds.contains(target) ? with_seed(group, begun_seeds.at(target))
-                                                      : choose(with_seed(group, first.seed), spare_bytes);
+    const bool was_skipped = done_.upper_bound(group.front().run.number) != done_.end();
+    const SeedChooser::Group chosen =
+        begun_seeds.contains(target)
+            ? seeds_.with_seed(group, begun_seeds.at(target))
+            : seeds_.choose(seeds_.with_seed(group, first.seed), {spare_bytes, has_slot, was_skipped});
     queue_.insert(queue_.end(), chosen.begin(), chosen.end());
   }
   std::ranges::sort(queue_, {}, [](const ScheduledRun& one) { return one.run.number; });
-  if (!queue_.empty()) skipped_in_a_row_ = 0;
-}
-
-// Returns the original, its replacement, or no runs.
-RunScheduler::Group RunScheduler::choose(const Group& original, std::uint64_t spare_bytes) {
-  constexpr int max_skipped = 20, max_candidates = 24;
-  constexpr double similar_enough = 0.75, too_different = 0.25;
-  constexpr std::uint64_t stream = 0xb0d6e701;  // independent of the script's own choices
-  const auto& [run, profile, is_simulated] = original.front();
-  if (profile.features.empty()) return original;
-  nemesis::Draw random(run.seed ^ stream);
-  const double chance = static_cast<double>(random.below(1000)) / 1000;
-  const std::optional<Objection> objection = objection_to(original, chance, spare_bytes);
-  if (!objection && has_slot_for(profile)) return original;
-  if (done_.upper_bound(run.number) != done_.end()) return {};  // it was passed over before the interruption
-  if (++skipped_in_a_row_ > max_skipped) return original;       // the campaign has nothing better
-  if (!has_slot_for(profile)) return {};
-
-  Group best;
-  double best_similarity = 0;
-  for (int tried = 0; tried < max_candidates && best_similarity < similar_enough; ++tried) {
-    Group candidate = with_seed(original, random.next_seed());
-    const RunProfile& other = candidate.front().profile;
-    if (similarity(profile, other) <= best_similarity || !has_slot_for(other)) continue;
-    if (objection_to(candidate, chance, spare_bytes)) continue;
-    best_similarity = similarity(profile, other);
-    best = std::move(candidate);
-  }
-  // If only much smaller scripts lack the feature, avoiding it would give up the large scripts altogether.
-  if (!best.empty() && best_similarity < too_different && profile.disk_bytes <= spare_bytes) return original;
-  options_.avoided({.number = run.number,
-                    .build = campaign_.builds[objection->build].name,
-                    .feature = objection->avoidance.feature,
-                    .reason = objection->avoidance.reason});
-  return best;
-}
-
-RunScheduler::Group RunScheduler::with_seed(Group group, std::uint64_t seed) const {
-  for (ScheduledRun& one : group) {
-    one.run.seed = seed;
-    one = profiled(one.run);
-  }
-  return group;
-}
-
-ScheduledRun RunScheduler::profiled(const NumberedRun& run) const {
-  const CampaignPlan& plan = campaign_.plans[run.plan];
-  RunProfile profile = plan.fits.contains(run.build) ? plan.fits.at(run.build).profile(run.seed) : RunProfile();
-  if (!campaign_.seeds.empty() || plan.times > 0) profile.features.clear();
-  // The author of a file has chosen its size, and its weight in the campaign.
-  if (plan.source().generate == nullptr)
-    profile = {.features = profile.features, .faults = profile.faults, .suits_simulation = profile.suits_simulation};
-  return {run, std::move(profile)};
-}
-
-std::optional<RunScheduler::Objection> RunScheduler::objection_to(const Group& group, double chance,
-                                                                  std::uint64_t spare_bytes) {
-  for (const auto& [run, profile, is_simulated] : group) {
-    if (profile.disk_bytes > spare_bytes) {
-      return Objection{run.build,
-                       {"with more data than fits on the disk",
-                        "only " + bytes_text(spare_bytes) + " were left beside keep.free and the other runs"}};
-    }
-    if (auto avoidance = filters_[run.build].objection(profile.features, chance))
-      return Objection{run.build, std::move(*avoidance)};
-  }
-  return std::nullopt;
-}
-
-bool RunScheduler::has_slot_for(const RunProfile& profile) const {
-  const auto is_crowded = [&](bool RunProfile::* kind) {
-    const auto alike = std::ranges::count_if(running_, [&](const auto& entry) { return entry.second.profile.*kind; });
-    return profile.*kind && alike > 0 && (alike + 1) * slots_per_large_run > std::ssize(running_) + 1;
-  };
-  // A long run waits until the short runs have had their share of the time, and must fit into the rest.
-  const std::chrono::nanoseconds long_time = long_time_ + profile.length;
-  const bool is_untimely = profile.is_long && (long_time * slots_per_large_run > long_time + short_time_ ||
-                                               profile.length > left_.value_or(campaign_.budget));
-  return !is_crowded(&RunProfile::is_long) && !is_crowded(&RunProfile::is_heavy) && !is_untimely;
+  if (!queue_.empty()) seeds_.note_progress();
 }
 
 bool RunScheduler::should_simulate(const ScheduledRun& next) {
   if (campaign_.deterministic || is_sweep(next.run)) return true;
-  const std::uint64_t round = next.run.number - next.run.build;
-  if (std::exchange(round_, round) != round) round_is_simulated_ = simulation_credit_.count() > 0;
-  return round_is_simulated_ && next.profile.suits_simulation &&
+  return simulations_.includes(next.run.number - next.run.build) && next.profile.suits_simulation &&
          campaign_.plans[next.run.plan].fits.at(next.run.build).can_simulate;
 }
 
 RunSpec RunScheduler::start(std::chrono::nanoseconds left, std::chrono::nanoseconds reserved) {
   const std::chrono::nanoseconds newly_reserved = reserved - std::exchange(reserved_, reserved);
   const std::chrono::nanoseconds elapsed = std::exchange(left_, left).value_or(left) - left - newly_reserved;
-  const int capacity = options_.jobs > 0 ? std::min(options_.jobs, options_.cpus) : options_.cpus;
-  simulation_credit_ += elapsed * capacity / 2 - elapsed * simulations_;
+  simulations_.pass(elapsed, options_.jobs > 0 ? std::min(options_.jobs, options_.cpus) : options_.cpus);
   ScheduledRun& next = running_[queue_.front().run.number] = queue_.front();
   queue_.pop_front();
   next.is_simulated = should_simulate(next);
-  simulations_ = std::ranges::count_if(running_, [](const auto& entry) { return entry.second.is_simulated; });
+  simulations_.running = std::ranges::count_if(running_, [](const auto& entry) { return entry.second.is_simulated; });
   RunSpec spec = is_sweep(next.run) ? sweeps_.at(next.run.build).start(next.run.number) : spec_of(next);
   if (next.is_simulated && !campaign_.deterministic)  // the batch multiplies this timeout
     spec.limits.timeout = std::min(spec.limits.timeout, left + std::chrono::seconds(30)) / slowest_simulation;
@@ -210,7 +125,7 @@ RunSpec RunScheduler::spec_of(const ScheduledRun& next) const {
   std::chrono::nanoseconds left = left_.value() / (is_simulated ? slowest_simulation : 1);  // the time limit is virtual
   const bool fills_all_slots = options_.jobs > 0 && options_.jobs <= std::ssize(campaign_.builds);
   if (profile.is_long && fills_all_slots && !profile.features.empty())
-    left = std::min(left, campaign_.budget / slots_per_large_run / std::ssize(campaign_.builds));
+    left = std::min(left, campaign_.budget / LargeRunShare::one_in / std::ssize(campaign_.builds));
   // A generated script ends by itself at its time limit, so even an unexpectedly slow one is never taken for hung.
   const std::chrono::nanoseconds most = plan.timeout * (profile.is_long ? long_factor : 1);
   std::optional<std::chrono::nanoseconds> time_limit;
@@ -241,20 +156,21 @@ RunProfile RunScheduler::finish(std::uint64_t number, const RunOutcome& outcome)
   shares_.finish(run.plan, outcome.cpu);
   if (outcome.results) {
     if (profile.is_long || !is_simulated || campaign_.deterministic)
-      (profile.is_long ? long_time_ : short_time_) += outcome.results->ended;
+      (profile.is_long ? large_runs_.long_time : large_runs_.short_time) += outcome.results->ended;
     if (!profile.is_long) ++short_runs_;
   }
   if (is_sweep(run)) return profile;
   if (is_conclusive(outcome.status)) {
-    filters_[run.build].observe_verdict(profile.features, options_.avoids_failures ? outcome.results->fingerprint : "");
+    seeds_.filter(run.build).observe_verdict(profile.features,
+                                             options_.avoids_failures ? outcome.results->fingerprint : "");
   } else if (!outcome.saw_overload()) {  // otherwise the machine may be the cause
-    filters_[run.build].observe_no_verdict(profile.features);
+    seeds_.filter(run.build).observe_no_verdict(profile.features);
   }
   return profile;
 }
 
 std::chrono::nanoseconds RunScheduler::usual_length() const {
-  return short_time_ / std::max(short_runs_, 1);
+  return large_runs_.short_time / std::max(short_runs_, 1);
 }
 
 std::uint64_t RunScheduler::reserved_bytes() const {

@@ -1,21 +1,8 @@
 // Spends a campaign's budget: decides which of its numbered runs (numbered_run.h) are executed, for how long, and in
 // which mode. Only its sweeps touch files. One thread.
 //
-// If the FeatureFilter objects to a run, another seed of the same plan with about as many faults takes its number.
-// Skipping would favour the short and harmless scripts, which have the fewest features. For example, without io-error:
-//
-//   seed 8104   40 faults, io-error   avoided
-//   seed 271     3 faults             too small
-//   seed 5330   35 faults             executed in its place
-//
-// A number is skipped only if no seed is acceptable, or if a long or heavy generated script finds no room. A plan and a
-// seed still determine a run completely. Builds of the same target get the same runs, so that they stay comparable.
-// What the campaign asks for explicitly, with `seeds` or `times`, is always executed.
-//
-// The entries with a `share` pool their numbers, and CpuShares decides which entry gets each.
-//
-// If the campaign mixes modes, simulations get half of the time of the CPUs or jobs, so the cheaper mode gets more
-// runs.
+// Each policy is a class of its own: CpuShares gives a number to one of the entries with a `share`, SeedChooser may
+// replace its seed, LargeRunShare may skip it, SimulationShare chooses its mode, and a Sweep supplies its next attempt.
 
 #pragma once
 
@@ -31,10 +18,9 @@
 
 #include "harness/batch/machine_use.h"
 #include "harness/campaign/cpu_shares.h"
-#include "harness/campaign/index/campaign_index.h"
-#include "harness/campaign/numbered_run.h"
+#include "harness/campaign/seed_chooser.h"
 #include "harness/campaign/sweep/campaign_sweeps.h"
-#include "harness/run/run_outcome.h"
+#include "harness/campaign/time_shares.h"
 
 namespace ordeal::harness {
 
@@ -47,12 +33,6 @@ struct SchedulerOptions {
   std::function<void(const AvoidedRun&)> avoided = [](const AvoidedRun&) {};
   std::filesystem::path store{};  // for the journals of sweeps
   int cpus = usable_cpus();
-};
-
-struct ScheduledRun {
-  NumberedRun run{};
-  RunProfile profile{};
-  bool is_simulated = false;  // known once it has started
 };
 
 class RunScheduler {
@@ -81,42 +61,27 @@ class RunScheduler {
   const CampaignSweeps& sweeps() const { return sweeps_; }
 
  private:
-  using Group = std::vector<ScheduledRun>;  // one plan and seed on the builds of one target
-  struct Objection {
-    std::size_t build;  // whose runs are the evidence
-    Avoidance avoidance;
-  };
-
   NumberedRun assign_by_share(NumberedRun first);
   void schedule_round(const NumberedRun& first, std::uint64_t spare_bytes);
-  Group choose(const Group& original, std::uint64_t spare_bytes);
-  Group with_seed(Group group, std::uint64_t seed) const;
-  ScheduledRun profiled(const NumberedRun& run) const;
-  std::optional<Objection> objection_to(const Group& group, double chance, std::uint64_t spare_bytes);
   bool is_sweep(const NumberedRun& run) const { return campaign_.plans[run.plan].source().is_sweep; }
   bool should_simulate(const ScheduledRun& next);
   RunSpec spec_of(const ScheduledRun& next) const;
-  bool has_slot_for(const RunProfile& profile) const;
 
   const Campaign& campaign_;
   const SchedulerOptions options_;
   std::map<std::uint64_t, NumberedRun> done_;  // by number
-  std::vector<FeatureFilter> filters_;         // by build
+  SeedChooser seeds_{campaign_, options_.avoided};
   std::uint64_t next_number_ = 1;
-  int skipped_in_a_row_ = 0;
   std::deque<ScheduledRun> queue_;
   std::map<std::uint64_t, ScheduledRun> running_;
-  std::chrono::nanoseconds long_time_{0}, short_time_{0};  // of the finished runs
+  LargeRunShare large_runs_;
   int short_runs_ = 0;
   CampaignSweeps sweeps_;
   CpuShares shares_{campaign_};
   std::map<std::size_t, std::uint64_t> next_seeds_;  // by plan, for those with a share
   std::optional<std::chrono::nanoseconds> left_;     // of the budget, at the last start
   std::chrono::nanoseconds reserved_{0};             // likewise
-  std::int64_t simulations_ = 0;                     // that were running then
-  std::chrono::nanoseconds simulation_credit_{0};    // their share so far, less what they have used
-  std::uint64_t round_ = 0;                          // the number of its first run
-  bool round_is_simulated_ = false;
+  SimulationShare simulations_;
 };
 
 }  // namespace ordeal::harness
