@@ -7,6 +7,7 @@
 //   names    no file or folder called util, common, misc, helpers or base: they attract everything
 //   types    no two headers define types with the same namespace and name: the linker would mix up their vectors
 //   lists    no List{List{...}} with nothing else in it, which GCC takes for a list in a list and clang 14 for a copy
+//   loads    few files know that test commands exist, so that every load gets the same faults and obligations
 //   listed   every source is named by the CMakeLists.txt of its folder, so that nothing rots unbuilt
 
 #include <algorithm>
@@ -16,6 +17,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <regex>
 #include <set>
 #include <sstream>
 #include <string>
@@ -105,6 +107,16 @@ struct Layering {
 const std::vector<Layering> layerings = {{"checker", checker_layers},
                                          {"checker/linearizability", linearizability_layers},
                                          {"harness", harness_layers, true}};
+
+// Only these files may ask whether a target has test commands. Others ask Capabilities, or call a RunLoad.
+const std::vector<std::string> may_know_test_commands = {"harness/spec/target/test_section.cc",
+                                                         "harness/spec/target/capabilities.cc",
+                                                         "harness/spec/target/client_abilities.cc",
+                                                         "harness/spec/target/roles.cc",
+                                                         "harness/cluster/commands/test_template.cc",
+                                                         "harness/run/load/client_load.cc",
+                                                         "harness/verdict/obligations.cc",
+                                                         "harness/verdict/check_run.cc"};
 
 // Pure directories inside a folder that is not pure. They may hold a std::filesystem::path as a value.
 const std::vector<std::string> pure_layers = {"harness/spec/script", "harness/spec/generate"};
@@ -245,6 +257,10 @@ void check_lines(const fs::path& file, const std::string& path, const Folder& fo
       }
       continue;
     }
+    static const std::regex test_commands(R"(target_?(\(\))?(\.|->)test\b|if \(.*client\.is_disabled)");
+    if (!path.ends_with("_test.cc") && std::regex_search(line, test_commands) &&
+        std::ranges::count(may_know_test_commands, path) == 0)
+      report(where, "this file must not branch on test commands", "ask Capabilities, or add a function to RunLoad");
     if (!must_be_pure(folder, path)) continue;
     if (uses_file_system(line)) report(where, "pure code must not use the file system", "only paths are values");
     for (const std::string& word : acting_words) {

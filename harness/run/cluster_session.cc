@@ -380,7 +380,7 @@ void ClusterSession::node_exited(const NodeExit& exit) {
 
 // The timeout leaves time for several reads, since one may be lost.
 AskOptions ClusterSession::ask_options() const {
-  return {.endpoints = endpoints(),
+  return {.endpoints = sends_requests(target_) ? endpoints() : std::vector<Endpoint>(),
           .client = target_.client,
           .timeout = std::min(options_.plan.timeout.most, options_.plan.recovery_within / 4),
           .first_process = next_process_};

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
-#include <random>
 #include <set>
 #include <utility>
 
@@ -14,18 +13,16 @@
 #include "harness/run/executor/executor.h"
 #include "harness/run/executor/fault_cutoff.h"
 #include "harness/run/freeze_cluster.h"
-#include "harness/run/load/command_load.h"
+#include "harness/run/load/run_load.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/run_life.h"
 #include "harness/spec/script/scenario.h"
-#include "harness/spec/target/pace.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/verdict/online_check.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
-
-using namespace std::chrono_literals;
 
 RunIntent intent_of_test(const Test& test) {
   const script::Script& script = test.script;
@@ -36,7 +33,7 @@ RunIntent intent_of_test(const Test& test) {
     if (change != nullptr && change->expect != script::Expect::failed && script.is_search())
       kinds.insert(nemesis::kind_of(nemesis::Membership{}));
   }
-  const bool has_clients = !test.target.target.test;
+  const bool has_clients = sends_requests(test.target.target);
   return {{kinds.begin(), kinds.end()},
           script.has_load && has_clients,
           !script.is_search(),
@@ -77,132 +74,24 @@ class SandboxedRun {
   void test_cluster() {
     enter("starting");
     if (!session_.start()) return;
-    target_.test ? test_with_commands() : test_with_clients();
+    load_ = make_load({test_, session_, clients_, faults_, executor_, [this] { return supervise(); },
+                       std::bind_front(&SandboxedRun::enter, this)});
+    load_->prepare();
+    const bool steps_hold = execute();
+    enter("recovery");
+    const bool has_recovered = load_->recover(/*is_decided=*/violated_ || (!steps_hold && script_.is_search()));
+    const bool has_failed = !steps_hold || !has_recovered;
+    if (has_failed) session_.recorder().record(stage_event(stage::failed));
+    if (!load_->verify(has_failed) && !has_failed) session_.recorder().record(stage_event(stage::failed));
     session_.end_history();
     enter("stopping");
     session_.stop(/*saves_samples=*/std::ranges::count(intent_of_test(test_).fault_kinds, nemesis::CorruptFile::name) >
                   0);
   }
 
-  void test_with_commands() {
-    const auto continues = [this] { return supervise() == RunState::running; };
-    session_.await_readiness();
-    CommandLoad& commands = commands_.emplace(session_, *plan_.seed);
-    commands.set_up(continues);
-    const bool steps_hold = execute();
-    enter("recovery");
-    const bool has_recovered = session_.await_recovery({}, 0, recovery_bound());
-    // A crash fails the run by itself. It must not also fail the commands, which may expect all nodes to serve.
-    int restarts_left = 3;
-    const auto is_down = [this](const nemesis::Node& node) {
-      return session_.cluster().end_of(node) && session_.cluster().processes(node).empty();
-    };
-    const auto can_finish = [&] {
-      if (has_recovered && restarts_left > 0 && std::ranges::any_of(session_.cluster().nodes(), is_down)) {
-        --restarts_left;
-        session_.start_nodes_that_are_down();
-      }
-      return continues() && has_recovered;
-    };
-    enter("waiting for drivers");
-    commands.await_drivers(can_finish);
-    session_.recorder().record(stage_event(stage::load_ended));
-    if (!commands.has_failed() && can_finish()) await_calm();
-    enter("verifying");
-    commands.verify(can_finish);
-    if (!steps_hold || commands.has_failed() || !can_finish() ||
-        (test_.policy.stops_at_crash && session_.lost_a_node()))
-      session_.recorder().record(stage_event(stage::failed));
-  }
-
-  // A test command may assume that the cluster serves when there are no faults.
-  void await_calm() {
-    while (faults_->with_tcp_backoff(0s) > 0s && !interrupted()) scheduler_.sleep(50ms);
-    session_.await_readiness();
-  }
-
-  // False: the commands have made the remaining steps pointless.
-  bool supervise_commands() {
-    commands_->grant_quiet_time([this] {
-      if (!faults_) return;
-      session_.say(faults_suspended_note);
-      faults_->heal_active();
-      await_calm();
-    });
-    return !runs_steps_ || !(commands_->has_failed() || (commands_->has_finished_driving() && script_.is_search()));
-  }
-
-  void test_with_clients() {
-    await_first_election();
-    const bool steps_hold = execute();
-    enter("recovery");
-    bool has_failed = violated_ || !steps_hold;
-    if (violated_ || (!steps_hold && script_.is_search())) {
-      session_.await_majority(clients_.probe(), clients_.next_process());
-    } else if (!session_.await_recovery(clients_.probe(), clients_.next_process(), recovery_bound())) {
-      has_failed |= checks_liveness_;
-    }
-    if (has_failed) session_.recorder().record(stage_event(stage::failed));
-    // This comes first, because some targets append reads to their log, which could free a stuck follower.
-    if (!has_failed && checks_liveness_) compare_members();
-    read_keys_back(has_failed);
-    if (!has_failed && checks_liveness_) write_at_the_end();
-  }
-
-  std::chrono::nanoseconds recovery_bound() const { return faults_->with_tcp_backoff(plan_.recovery_within); }
-
-  void compare_members() {
-    enter("convergence");
-    const std::vector<MemberProgress> members = executor_->await_convergence();
-    if (supervise() != RunState::running) return;  // the wait was cut short
-    for (const MemberProgress& member : members) session_.recorder().record(to_event(member));
-  }
-
-  void write_at_the_end() {
-    enter("final write");
-    FinalWrites writes = executor_->await_final_writes(clients_.acknowledged().keys_that_reject_writes());
-    if (writes.accepted == 0 && writes.failure.empty() && load_wrote_after_healing_) {  // the client has no plain write
-      writes.accepted = *load_wrote_after_healing_ ? 1 : 0;
-      if (writes.accepted == 0) writes.excuse = "the client supports no other write with which to try longer";
-      if (writes.accepted == 0) writes.failure = "no write of the load succeeded after all faults were healed";
-    }
-    if (supervise() == RunState::running) session_.recorder().record(to_event(writes));
-  }
-
   void record_failed_assertions() {
     for (const FailedSdkAssertion& failure : read_sdk_assertions(working_.path()).failures)
       session_.recorder().record(harness_event(failed_assertion_event, {{"place", failure.place}}, failure.node));
-  }
-
-  // The availability check takes a long silence for a suspended harness.
-  void record_silence() {
-    if (load_ == nullptr || load_has_ended_ || scheduler_.now() < next_silence_check_) return;
-    next_silence_check_ = scheduler_.now() + 400ms;
-    const LoadCounts counts = load_->counts();
-    const std::uint64_t completed = counts.ok + counts.fail + counts.info;
-    if (std::exchange(completed_, completed) == completed && counts.open > 0)
-      session_.recorder().record(stage_event(stage::waiting));
-  }
-
-  // After a failure, the reads only help to explain it.
-  void read_keys_back(bool has_failed) {
-    enter("final reads");
-    std::vector<workloads::Operation> reads = clients_.final_reads();
-    if (!has_failed) std::ranges::shuffle(reads, std::mt19937_64(*plan_.seed));  // so that any prefix is a fair sample
-    session_.read_at_the_end(reads, {.within = has_failed ? 0s : recovery_bound(),
-                                     .budget = has_failed ? 10s : plan_.recovery_within + session_.recorder().now(),
-                                     .at_every_node = !has_failed && checks_liveness_ && plan_.pin.empty(),
-                                     .value_bytes = plan_.value_bytes,
-                                     .writes = &clients_.acknowledged(),
-                                     .interrupted = interrupted,
-                                     .progress = [&](std::size_t done) { show(done, reads.size()); }});
-  }
-
-  // A node may be ready long before the first election. The first faults would then hit a cluster without any data.
-  void await_first_election() {
-    if (load_ == nullptr) return;
-    const Scheduler::Time deadline = scheduler_.now() + 2 * pace_of(target_, plan_.knobs).extra_outage;
-    while (scheduler_.now() < deadline && !session_.cluster().leader() && !interrupted()) scheduler_.sleep(20ms);
   }
 
   // False: a step has proved the target invalid or unavailable.
@@ -213,8 +102,7 @@ class SandboxedRun {
     if (script_.is_search()) online_.emplace(recorder, online_options(plan_, target_));
     recorder.record(to_event(intent_of_test(test_)));
     recorder.record(stage_event(stage::load_began));
-    if (load_ != nullptr) load_->start();
-    if (commands_) commands_->start_drivers();
+    load_->start();
     Executor& executor = executor_.emplace(script_, session_.target(),
                                            Executor::Context{.environment = environment_,
                                                              .faults = faults_.emplace(environment_),
@@ -225,56 +113,34 @@ class SandboxedRun {
     runs_steps_ = true;
     const bool steps_hold = executor.run(script::Duration(test_.policy.time_limit_ns));
     runs_steps_ = false;
-    if (commands_) commands_->stop_starting();
-    if (load_ == nullptr && !commands_) recorder.record(stage_event(stage::load_ended));
+    load_->end_steps();
     enter("healing");
     executor.finish();
     session_.restart_ended_nodes();
-    if (load_ != nullptr) end_load(executor, /*awaits_write=*/steps_hold);
+    load_->end(steps_hold);
     online_.reset();
     capture_.reset();
     load_has_ended_ = true;
     return steps_hold;
   }
 
-  // After healing, the clients continue until one of them has written: a cluster that serves reads but no writes has
-  // not recovered. If that takes too long, the availability check reports it.
-  void end_load(const Executor& executor, bool awaits_write) {
-    enter("first write after healing");
-    load_->set_paused(false);
-    const std::uint64_t before = load_->counts().written;
-    const Scheduler::Time deadline = scheduler_.now() + faults_->with_tcp_backoff(plan_.availability_within) + 1s;
-    Scheduler::Time next_write = test_.policy.accepts_new_client ? scheduler_.now() + 100ms : Scheduler::never;
-    while (awaits_write && workloads::writes(plan_.workload) && supervise() == RunState::running &&
-           load_->counts().written == before && scheduler_.now() < deadline) {
-      scheduler_.sleep(10ms);
-      if (scheduler_.now() < next_write || load_->counts().ok == 0) continue;
-      if (executor.accepts_writes()) break;
-      next_write = scheduler_.now() + 250ms;
-    }
-    load_->stop();
-    if (workloads::writes(plan_.workload)) load_wrote_after_healing_ = load_->counts().written > before;
-    rethrow_failures();
-    session_.recorder().record(stage_event(stage::load_ended));
-  }
-
   RunState supervise() {
     rethrow_failures();
-    record_silence();
+    const bool has_use = load_->supervise();
     if (online_ && !violation_reported_) check_online();
     if (online_ && scheduler_.now() >= next_refresh_) {
       next_refresh_ = scheduler_.now() + online_look_interval;
-      online_->look(load_ != nullptr ? load_->take_retired_keys() : std::vector<std::string>());
+      online_->look(background_ != nullptr ? background_->take_retired_keys() : std::vector<std::string>());
       const LoadCounts counts = load_counts();
       show(online_->checked(), online_->judges_operations() ? counts.ok + counts.fail + counts.info : 0);
     }
     // A crash ends only the steps, since it may be a known failure that must not hide another.
     if (violated_ || (runs_steps_ && test_.policy.stops_at_crash && session_.lost_a_node())) return RunState::decided;
-    if (commands_ && !supervise_commands()) return RunState::decided;
+    if (runs_steps_ && !has_use) return RunState::decided;
     if (branch_ && !load_has_ended_ && session_.recorder().now().count() > branch_->load_until_ns)
       return RunState::decided;
     if (!session_.interrupted()) return RunState::running;
-    if (load_ != nullptr) load_->begin_stop();
+    if (background_ != nullptr) background_->begin_stop();
     return RunState::interrupted;
   }
 
@@ -291,7 +157,7 @@ class SandboxedRun {
     if (violated_) faults_->abort();
     session_.tell_violation(*violation, /*ends_load=*/violated_);
     if (!violated_) return;  // pausing all nodes for a copy would be a fault of its own
-    if (load_ != nullptr) load_->begin_stop();
+    if (background_ != nullptr) background_->begin_stop();
     enter("copying node data");
     freeze_cluster(session_, *faults_, working_);
   }
@@ -321,22 +187,20 @@ class SandboxedRun {
 
   void rethrow_failures() const {
     session_.rethrow_failures();
-    for (const std::exception_ptr& failure :
-         {faults_ ? faults_->failure() : nullptr, commands_ ? commands_->failure() : nullptr,
-          load_ != nullptr ? load_->failure() : nullptr, online_ ? online_->failure() : nullptr}) {
+    for (const auto& failure : {faults_ ? faults_->failure() : nullptr, online_ ? online_->failure() : nullptr}) {
       if (failure) std::rethrow_exception(failure);
     }
   }
 
-  LoadCounts load_counts() const { return load_ != nullptr ? load_->counts() : LoadCounts(); }
+  LoadCounts load_counts() const { return background_ != nullptr ? background_->counts() : LoadCounts(); }
 
   void print(const std::string& line) {
     if (output_ != RunOptions::Output::none) display_.print(line);
   }
 
-  void enter(std::string phase) {
-    phase_ = std::move(phase);
-    show(0, 0);
+  void enter(const std::string& phase, std::size_t done = 0, std::size_t total = 0) {
+    phase_ = phase;
+    show(done, total);
   }
 
   void show(std::size_t checked, std::size_t total) {
@@ -353,7 +217,7 @@ class SandboxedRun {
     status.checked = checked;
     status.total = total;
     status.live = online_.has_value();
-    status.has_clients = !target_.test;
+    status.has_clients = sends_requests(target_);
     display_.show(std::move(status));
   }
 
@@ -362,7 +226,6 @@ class SandboxedRun {
   const RunOptions::Output output_;
   const script::Script& script_ = test_.script;
   const Plan& plan_ = script_.settings;
-  const bool checks_liveness_ = std::ranges::count(plan_.checks, "liveness") > 0;
   const RunDirectory &folder_, &working_;
   const std::optional<SimulationInput::Branch> branch_;
   const Target target_;
@@ -370,8 +233,8 @@ class SandboxedRun {
   RunDisplay& display_;
   ClusterSession session_;
   ClusterClients clients_{script_, session_};
-  Load* const load_ = clients_.load();
-  std::optional<CommandLoad> commands_;
+  Load* const background_ = clients_.load();  // nullptr: the script has no clients besides its steps
+  std::unique_ptr<RunLoad> load_;
   FaultCutoff injector_{session_.make_injector(),
                         [this] { return branch_ && session_.recorder().now().count() > branch_->at_ns; }};
   const Environment environment_{
@@ -385,16 +248,14 @@ class SandboxedRun {
       .resources = [this](const nemesis::Node& node) { return session_.cluster().resources(node); },
       .save_points = [this](const std::vector<nemesis::Point>& points) { write_points(working_, points); },
       .before_corruption = [this] { record_failed_assertions(); },
-      .faults_are_suspended = [this] { return commands_ && commands_->suspends_faults(); }};
+      .faults_are_suspended = [this] { return load_->suspends_faults(); }};
   std::optional<FaultDriver> faults_;
   std::optional<OnlineCheck> online_;
   std::unique_ptr<TrafficCapture> capture_;
   std::optional<Executor> executor_;
 
   std::string phase_;
-  Scheduler::Time next_refresh_, next_silence_check_;
-  std::optional<std::uint64_t> completed_;        // operations of the load, at the last such check
-  std::optional<bool> load_wrote_after_healing_;  // nullopt: there is no load that writes
+  Scheduler::Time next_refresh_;
   bool runs_steps_ = false, load_has_ended_ = false;
   bool violation_reported_ = false;
   bool violated_ = false;  // so the run ends early

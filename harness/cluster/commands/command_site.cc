@@ -31,7 +31,7 @@ while [ -e "$request" ]; do sleep 0.05; done
 
 }  // namespace
 
-CommandSite::CommandSite(const Target& target, const NodeProcesses& cluster)
+CommandSite::CommandSite(const TestSpec& test, const NodeProcesses& cluster)
     : variables_(cluster.variables(cluster.nodes().front())) {
   for (const fs::path& directory : {scratch_, directory_ / "quiet"}) fs::create_directories(directory);
   log_ = os::open_file(directory_ / standard_output, O_WRONLY | O_CREAT | O_APPEND);
@@ -47,8 +47,8 @@ CommandSite::CommandSite(const Target& target, const NodeProcesses& cluster)
                   {"ANTITHESIS_OUTPUT_DIR", directory_},
                   {"ANTITHESIS_STOP_FAULTS", stop_faults},
                   {"PYTHONUNBUFFERED", "1"}};  // or a command that hangs would show no output
-  for (const auto& [name, value] : target.test->environment) environment_[name] = substitute(value, variables_);
-  if (target.test->image) mount_image(*target.test->image, cluster);
+  for (const auto& [name, value] : test.environment) environment_[name] = substitute(value, variables_);
+  if (test.image) mount_image(*test.image, cluster);
 }
 
 void CommandSite::redact_assertions() const {

@@ -22,8 +22,8 @@ namespace ordeal::harness {
 
 class CommandSite {
  public:
-  // The target must define `test`, and the cluster must be set up. Throws ClusterError and std::system_error.
-  CommandSite(const Target& target, const NodeProcesses& cluster);
+  // The cluster must be set up. Throws ClusterError and std::system_error.
+  CommandSite(const TestSpec& test, const NodeProcesses& cluster);
 
   os::Command command_line(const TestCommand& command, int number, std::uint64_t seed) const;
   const SandboxNode& sandbox() const { return sandbox_; }

@@ -31,12 +31,11 @@ RecoveryReport await_recovery_of(NodeProcesses& cluster, AskOptions options, con
     if (refuses(cluster, node, refusal_within)) refusing.insert(node);
   }
   std::erase_if(options.endpoints, [&](const Endpoint& endpoint) { return refusing.contains(endpoint.node); });
-  if (options.client.is_disabled) options.endpoints.clear();
   options.has_ended = [&](const nemesis::Node& node) { return cluster.await_exit(node, 0ms).has_value(); };
   RecoveryReport report{.nodes = {}, .next_process = options.first_process};
 
   if (!options.endpoints.empty()) report = await_recovery(options, read, within, recorder);
-  const std::string reason = options.client.is_disabled ? "it serves only test commands" : "it serves no clients";
+  const std::string reason = "it gets no request from ordeal";
   for (const nemesis::Node& node : cluster.nodes()) {  // those without clients must at least be ready
     if (refusing.contains(node) || std::ranges::count(options.endpoints, node, &Endpoint::node) > 0) continue;
     const auto why = cluster.why_not_ready(node, std::chrono::ceil<std::chrono::milliseconds>(within));

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "harness/record/logs/log_marks.h"
+#include "harness/run/process/interruption.h"
 
 namespace ordeal::harness {
 namespace {
@@ -11,7 +12,7 @@ constexpr std::chrono::milliseconds command_poll_interval{20}, command_start_int
 
 }  // namespace
 
-CommandLoad::CommandLoad(ClusterSession& session, std::uint64_t seed) : session_(session), seeds_(seed) {
+CommandLoad::CommandLoad(Run run, const TestSpec& test) : run_(std::move(run)), test_(test) {
   for (const TestTemplate& commands : templates_) {
     for (const TestCommand& command : commands)
       session_.recorder().record(to_event(CommandEvent{command.name, command.kind}));
@@ -23,17 +24,18 @@ CommandLoad::CommandLoad(ClusterSession& session, std::uint64_t seed) : session_
   });
 }
 
-void CommandLoad::set_up(const Continues& continues) {
-  run_alone(schedule_.setup(), continues);
+void CommandLoad::prepare() {
+  session_.await_readiness();
+  run_alone(schedule_.setup());
 }
 
-void CommandLoad::start_drivers() {
+void CommandLoad::start() {
   const std::lock_guard lock(mutex_);
   next_start_ = scheduler_.now();
   advance();
 }
 
-void CommandLoad::stop_starting() {
+void CommandLoad::end_steps() {
   const std::lock_guard lock(mutex_);
   next_start_ = Scheduler::never;
   // A driver that is killed may not have written all of its history.
@@ -41,36 +43,67 @@ void CommandLoad::stop_starting() {
     end_all(CommandEvent::State::stopped);
 }
 
-void CommandLoad::await_drivers(const Continues& continues) {
+bool CommandLoad::recover(bool) {
+  has_recovered_ =
+      session_.await_recovery({}, 0, run_.faults->with_tcp_backoff(run_.test.script.settings.recovery_within));
+  run_.show("waiting for drivers", 0, 0);
   site_.ask_drivers_to_exit();
-  await_exits(continues);
+  await_exits();
+  session_.recorder().record(stage_event(stage::load_ended));
+  return *has_recovered_;
 }
 
-void CommandLoad::verify(const Continues& continues) {
-  run_alone(schedule_.verifier(), continues);
+bool CommandLoad::verify(bool) {
+  if (!has_failed_ && continues()) await_calm();
+  run_.show("verifying", 0, 0);
+  run_alone(schedule_.verifier());
+  const bool holds = !has_failed_ && continues() && !(run_.test.policy.stops_at_crash && session_.lost_a_node());
   task_.reset();
   site_.redact_assertions();
+  return holds;
 }
 
-void CommandLoad::grant_quiet_time(const std::function<void()>& heal) {
+// A crash fails the run by itself. It must not also fail the commands, which may expect all nodes to serve.
+bool CommandLoad::continues() {
+  const auto is_down = [&cluster = session_.cluster()](const nemesis::Node& node) {
+    return cluster.end_of(node) && cluster.processes(node).empty();
+  };
+  if (has_recovered_ == true && std::ranges::any_of(session_.cluster().nodes(), is_down) && restarts_left_-- > 0)
+    session_.start_nodes_that_are_down();
+  return run_.supervise() == RunState::running && has_recovered_ != false;
+}
+
+// A test command may assume that the cluster serves when there are no faults.
+void CommandLoad::await_calm() {
+  while (run_.faults->with_tcp_backoff({}).count() > 0 && !interrupted()) scheduler_.sleep(command_start_interval);
+  session_.await_readiness();
+}
+
+bool CommandLoad::supervise() {
+  if (task_->failure()) std::rethrow_exception(task_->failure());
   for (const auto& [file, duration] : site_.quiet_requests()) {
     const Scheduler::Time granted = quiet_until_.exchange(Scheduler::never);
-    if (granted <= scheduler_.now()) heal();
+    if (granted <= scheduler_.now() && run_.faults) {
+      session_.say(faults_suspended_note);
+      run_.faults->heal_active();
+      await_calm();
+    }
     quiet_until_ = std::max(granted, scheduler_.now() + duration + 2 * command_start_interval);  // the command polls
     std::filesystem::remove(file);
   }
+  return !has_failed_ && !(has_finished_driving_ && run_.test.script.is_search());
 }
 
-void CommandLoad::run_alone(const std::optional<TestCommand>& command, const Continues& continues) {
+void CommandLoad::run_alone(const std::optional<TestCommand>& command) {
   if (!command || has_failed_ || !continues()) return;
   {
     const std::lock_guard lock(mutex_);
-    start(*command);
+    launch(*command);
   }
-  await_exits(continues);
+  await_exits();
 }
 
-void CommandLoad::await_exits(const Continues& continues) {
+void CommandLoad::await_exits() {
   for (const Scheduler::Time deadline = scheduler_.now() + test_.within;; scheduler_.sleep(command_poll_interval)) {
     const bool must_stop = !continues() || has_failed_;
     const std::lock_guard lock(mutex_);
@@ -91,10 +124,10 @@ void CommandLoad::advance() {
   }
   if (has_failed_ || has_finished_driving_ || scheduler_.now() < next_start_) return;
   next_start_ = scheduler_.now() + command_start_interval;
-  for (const TestCommand& command : schedule_.next_under_faults(kinds)) start(command);
+  for (const TestCommand& command : schedule_.next_under_faults(kinds)) launch(command);
 }
 
-void CommandLoad::start(const TestCommand& command) {
+void CommandLoad::launch(const TestCommand& command) {
   record({command.name, command.kind, CommandEvent::State::started, ++invocations_});
   running_.emplace_back(site_, command, invocations_, seeds_.below(1U << 31));
 }
