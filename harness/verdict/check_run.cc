@@ -289,7 +289,7 @@ class FinalCheck {
     violations_[check_name(CheckKind::assertions)] = failed_sdk_assertions(assertions, stages_.damaged);
     if (const auto result = check_sdk_assertions(assertions, stages_.damaged)) add_result(*result);
     add_sdk_coverage(assertions, out_.results.coverage);
-    if (input_.target.test && !stages_.setup_crashed) check_commands(assertions.has_checked);
+    if (input_.target.test && !stages_.setup_crashed) check_commands(assertions.checks > 0);
   }
 
   void check_commands(bool has_assertions) {

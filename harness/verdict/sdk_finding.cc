@@ -45,6 +45,12 @@ std::optional<checker::CheckResult> check_sdk_assertions(const SdkAssertions& as
     finding.summary =
         assertions.unread.front() + " was not read to its end: the limits are 1 GiB per run and 16 MiB per line";
   }
+  if (!assertions.buffered.empty()) {
+    finding.verdict = checker::Verdict::unknown;
+    finding.summary = assertions.buffered +
+                      " may lack failed assertions, because its process ended without writing its buffer; flush each "
+                      "line, as the C++ SDK does from version 0.5.0 on";
+  }
   if (!assertions.unreadable_failure.empty()) {
     finding.verdict = checker::Verdict::unknown;
     finding.summary = assertions.unreadable_failure +

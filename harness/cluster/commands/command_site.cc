@@ -44,7 +44,6 @@ CommandSite::CommandSite(const TestSpec& test, const NodeProcesses& cluster)
                   {"ORDEAL_DATA_DIRS", substitute("${nodes:{data}}", variables_)},
                   {"ORDEAL_SCRATCH", scratch_},
                   {"ORDEAL_STOP_FILE", directory_ / "stop"},
-                  {"ANTITHESIS_OUTPUT_DIR", directory_},
                   {"ANTITHESIS_STOP_FAULTS", stop_faults},
                   {"PYTHONUNBUFFERED", "1"}};  // or a command that hangs would show no output
   for (const auto& [name, value] : test.environment) environment_[name] = substitute(value, variables_);
@@ -73,7 +72,7 @@ os::Command CommandSite::command_line(const TestCommand& command, int number, st
       .arguments = substitute(command.arguments, variables_), .environment = environment_, .directory = scratch_};
   line.environment["ORDEAL_SEED"] = std::to_string(seed);
   line.environment["ORDEAL_INVOCATION"] = std::to_string(number);
-  line.environment[sdk_output_variable] = sdk_output_file(directory_, number);
+  for (const auto& [name, value] : sdk_environment(sdk_output_file(directory_, number))) line.environment[name] = value;
   return line;
 }
 

@@ -87,7 +87,7 @@ void NodeProcesses::launch_one(Node& node) {
                       .directory = description.folder / substitute(target.directory, variables),
                       .output = logs[0].get(),
                       .errors = logs[1].get()};
-  program.environment.emplace(sdk_output_variable, sdk_output_file(description.folder, ++node.starts));
+  add_sdk_environment(sdk_output_file(description.folder, ++node.starts), program.environment);
   if (target.checks_sanitizers) send_sanitizer_reports_to_log(program.environment);
   program.environment[std::string(node_mark)] = description.folder.native();
   if (!description.sandbox.container) add_coverage_environment(description.folder, program.environment);

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "harness/record/directory/run_directory.h"
+#include "harness/record/logs/sdk_assertions.h"
 #include "nemesis/inject/disk/node_call.h"
 #include "os/descriptor.h"
 
@@ -26,7 +27,8 @@ void separate_sdk_output(const nemesis::OpenedFile& link) {
   const fs::path directory = link.path.parent_path();
   std::string name;
   for (int number = 1; name.empty() || (!link.appends && fs::exists(directory / name, ignored)); ++number)
-    name = fmt::format("{}-{}-{}.jsonl", link.path.stem().string(), nemesis::process_of(link.thread), number);
+    name = fmt::format("{}-{}-{}{}", link.path.stem().string(), nemesis::process_of(link.thread), number,
+                       link.truncates ? truncated_sdk_suffix : ".jsonl");
   fs::create_symlink(name, directory / "next-link", ignored);
   fs::rename(directory / "next-link", link.path, ignored);
 }
@@ -34,7 +36,7 @@ void separate_sdk_output(const nemesis::OpenedFile& link) {
 }  // namespace
 
 void OpenedFiles::before_open(const nemesis::OpenedFile& file) {
-  static const RE2 sdk_output(R"(/nodes/(\w+/antithesis-[\d-]+|test/+sdk)\.jsonl$)"), of_kernel("^/(proc|sys)/");
+  static const RE2 sdk_output(R"(/nodes/\w+/+(antithesis-[\d-]+|sdk)\.jsonl$)"), of_kernel("^/(proc|sys)/");
   const std::string& path = file.path.native();
   if (nemesis::is_within(path, run_)) {
     if (file.writes && RE2::PartialMatch(path, sdk_output)) separate_sdk_output(file);

@@ -133,7 +133,7 @@ asio::awaitable<ProbeResponse> ask_adapter_to_probe(const NodeProbe& probe, mill
 
 os::Process start_command(const NodeProbe& question, os::Descriptor output, const std::filesystem::path& sdk_output) {
   std::map<std::string, std::string> environment = question.environment;
-  if (!sdk_output.empty()) environment.emplace(sdk_output_variable, sdk_output);
+  if (!sdk_output.empty()) add_sdk_environment(sdk_output, environment);
   std::vector<std::string> arguments = question.question.command;
   arguments.front() = question.executable;
   return launch({.arguments = arguments,

@@ -11,6 +11,7 @@
 #include <set>
 #include <utility>
 
+#include <boost/algorithm/string/case_conv.hpp>
 #include "harness/record/redaction/printable.h"
 #include "harness/spec/target/target_variables.h"
 #include "harness/text/json_field.h"
@@ -41,14 +42,17 @@ class SdkFileReader {
       }
       rest.erase(0, begin);
     }
-    take_line(rest, /*may_be_torn=*/true);
+    const bool is_torn = !take_line(rest, /*may_be_torn=*/true);
+    const bool lacks_buffer = in.size() == 0 || (is_torn && in.size() >= 4096);
+    if (lacks_buffer && name_.ends_with(truncated_sdk_suffix) && found_.buffered.empty()) found_.buffered = name_;
+    found_.is_used |= !found_.buffered.empty();
   }
 
  private:
   // False: the line is a malformed assertion.
   bool take_line(std::string_view line, bool may_be_torn = false) {
     ++line_;
-    if (line.find("\"antithesis_assert\"") == std::string_view::npos) return true;
+    if (line.find("antithesis_assert") == std::string_view::npos) return true;
     found_.is_used = true;
     line.remove_prefix(line.rfind('\0') + 1);  // a child process that truncates the file leaves a hole
     if (line.starts_with("\xEF\xBB\xBF")) line.remove_prefix(3);
@@ -56,34 +60,48 @@ class SdkFileReader {
     options.max_depth = 200;
     options.allow_invalid_utf8 = true;
     boost::system::error_code error;
-    const boost::json::value parsed = boost::json::parse(line, error, {}, options);
+    boost::json::value parsed = boost::json::parse(line, error, {}, options);
+    static const RE2 not_finite(R"(([:,\[]\s*)(-?Infinity|NaN)\b)");  // as Python writes such numbers
+    if (std::string quoted(error ? line : ""); RE2::GlobalReplace(&quoted, not_finite, R"(\1"\2")") > 0)
+      parsed = boost::json::parse(quoted, error, {}, options);
     const boost::json::value* assertion = field_of(parsed, "antithesis_assert");
-    if (assertion != nullptr) take_assertion(*assertion);
+    static const RE2 is_false(R"((?i)condition['"]\s*:\s*(false|0))"),
+        is_harmless(R"re("hit"\s*:\s*false|"sometimes")re");
     // Scripts write these lines by hand, and may spread an object over several of them.
-    static const RE2 is_false(R"("condition"\s*:\s*false)"), is_harmless(R"re("hit"\s*:\s*false|"sometimes")re");
-    const bool is_incomplete = assertion == nullptr || field_of(*assertion, "hit") == nullptr ||
-                               field_of(*assertion, "assert_type") == nullptr;
-    const bool may_be_failure =
-        node_ == commands_directory
-            ? is_incomplete
-            : error && !may_be_torn && RE2::PartialMatch(line, is_false) && !RE2::PartialMatch(line, is_harmless);
+    const bool is_by_hand = node_ == commands_directory || file_.filename().native().starts_with("sdk");
+    const bool may_be_failure = assertion != nullptr
+                                    ? !take_assertion(*assertion)
+                                    : is_by_hand || (error && !may_be_torn && RE2::PartialMatch(line, is_false) &&
+                                                     !RE2::PartialMatch(line, is_harmless));
     if (may_be_failure && found_.unreadable_failure.empty())
       found_.unreadable_failure = fmt::format("{}:{}", name_, line_);
     return !error;
   }
 
-  void take_assertion(const boost::json::value& assertion) {
+  // False: it may have failed, but its fields do not tell.
+  bool take_assertion(const boost::json::value& assertion) {
     constexpr std::size_t max_goals = 2000;
     constexpr int max_failures = 20;
     const auto field = [&](std::string_view name) { return printable(as_text(field_of(assertion, name))); };
-    const std::string message = field("message"), type = field("assert_type");
-    const bool is_hit = field("hit") == "true";
-    if (field("must_hit") == "true" && (found_.goals.size() < max_goals || found_.goals.contains(message)))
-      found_.goals[message] += is_hit && (type != "sometimes" || field("condition") == "true") ? 1U : 0U;
-    found_.has_checked |= is_hit && type == "always" && node_ == commands_directory;
-    const bool is_unreachable = type == "reachability" && field("must_hit") == "false";
-    const bool has_failed = is_hit && (is_unreachable || (type == "always" && field("condition") == "false"));
-    if (!has_failed || std::ranges::count(found_.failures, node_, &FailedSdkAssertion::node) >= max_failures) return;
+    const auto word = [&](std::string_view name) { return boost::to_lower_copy(field(name)); };
+    const auto is = [&](std::string_view name, bool value) {
+      return word(name) == (value ? "true" : "false") || word(name) == (value ? "1" : "0");
+    };
+    const std::string message = field("message"), type = word("assert_type");
+    // The Go SDK reports how it was built as a failed assertion, although it works without cgo.
+    if (message == "Go application under test compiled with CGO enabled") return true;
+    const bool is_hit = is("hit", true), is_always = type.starts_with("always"),
+               is_sometimes = type.starts_with("sometimes");
+    const bool is_unreachable =
+        type == "unreachable" ||
+        (type == "reachability" && (is("must_hit", false) || word("display_type") == "unreachable"));
+    if (is("must_hit", true) && !is_unreachable && (found_.goals.size() < max_goals || found_.goals.contains(message)))
+      found_.goals[message] += is_hit && (!is_sometimes || is("condition", true)) ? 1U : 0U;
+    found_.checks += is_hit && is_always && node_ == commands_directory ? 1U : 0U;
+    if (!is_hit || !(is_unreachable || (is_always && is("condition", false))))
+      return is("hit", false) || is_sometimes || type == "reachable" || (!is_unreachable && is("condition", true)) ||
+             (type == "reachability" && is("must_hit", true));
+    if (std::ranges::count(found_.failures, node_, &FailedSdkAssertion::node) >= max_failures) return true;
     const std::string source = field("/location/file"), details = field("details");
     found_.failures.push_back({.node = node_,
                                .message = message,
@@ -91,6 +109,7 @@ class SdkFileReader {
                                .source = source.empty() ? "" : source + ":" + field("/location/begin_line"),
                                .details = details == "null" || details == "{}" ? "" : details,
                                .place = fmt::format("{}:{}", name_, line_)});
+    return true;
   }
 
   const fs::path& file_;
@@ -102,6 +121,11 @@ class SdkFileReader {
 
 }  // namespace
 
+void add_sdk_environment(const fs::path& file, std::map<std::string, std::string>& environment) {
+  if (environment.emplace("ANTITHESIS_SDK_LOCAL_OUTPUT", file).second)
+    environment.emplace("ANTITHESIS_OUTPUT_DIR", file.parent_path());
+}
+
 fs::path sdk_output_file(const fs::path& node_folder, int start) {
   return node_folder / fmt::format("antithesis-{}.jsonl", start);
 }
@@ -111,8 +135,7 @@ std::vector<fs::path> sdk_output_files(const fs::path& node_folder) {
   std::error_code missing;
   for (const fs::directory_entry& entry : fs::directory_iterator(node_folder, missing)) {
     const std::string name = entry.path().filename();
-    const bool is_shared = name.starts_with("sdk") && node_folder.filename() == commands_directory;
-    if ((is_shared || name.starts_with("antithesis-")) && name.ends_with(".jsonl") &&
+    if ((name.starts_with("sdk") || name.starts_with("antithesis-")) && name.ends_with(".jsonl") &&
         fs::is_regular_file(entry.symlink_status(missing)))
       files.push_back(entry.path());
   }
@@ -135,7 +158,8 @@ void finish_sdk_command(const fs::path& file, std::string& output) {
     SdkAssertions found;
     std::uint64_t max_bytes = 16 << 20;
     SdkFileReader(of_process, found).read(max_bytes);
-    if (found.failures.empty() && found.unread.empty()) fs::remove(of_process, ignored);
+    if (found.failures.empty() && found.unread.empty() && found.unreadable_failure.empty())
+      fs::remove(of_process, ignored);
   }
 }
 

@@ -15,7 +15,13 @@
 
 namespace ordeal::harness {
 
-inline constexpr const char* sdk_output_variable = "ANTITHESIS_SDK_LOCAL_OUTPUT";
+// Ends the name of a file that was opened with O_TRUNC. The SDKs that do so write their version at once, unless they
+// buffer their output.
+inline constexpr const char* truncated_sdk_suffix = "-truncated.jsonl";
+
+// Adds the variables for an SDK, and for a program without one, which appends to sdk.jsonl in the same directory.
+// Adds none if the user has chosen another file.
+void add_sdk_environment(const std::filesystem::path& file, std::map<std::string, std::string>& environment);
 
 std::filesystem::path sdk_output_file(const std::filesystem::path& node_folder, int start);
 std::vector<std::filesystem::path> sdk_output_files(const std::filesystem::path& node_folder);  // oldest first
@@ -35,12 +41,13 @@ struct FailedSdkAssertion {
 // The texts are printable and redacted.
 struct SdkAssertions {
   bool is_used = false;
-  bool has_checked = false;                    // a test command has evaluated an assertion that should always hold
+  std::uint64_t checks = 0;                    // reports by test commands of an assertion that should always hold
   std::vector<FailedSdkAssertion> failures{};  // the first 20 of each node
   // The first 2,000 assertions that a test should satisfy, by message, and how often they were reported as satisfied.
   std::map<std::string, std::uint64_t> goals{};
   std::uint64_t malformed_lines = 0;  // a last line that a kill has cut short does not count
   std::string unreadable_failure{};   // the place of the first malformed line that may report a failure
+  std::string buffered{};             // the first file whose process ended without writing its buffer
   std::vector<std::string> unread{};  // files that exceed `max_bytes` together, or have a line of more than 16 MiB
 };
 

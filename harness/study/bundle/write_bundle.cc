@@ -143,7 +143,7 @@ bool has_redacted_logs(const RunDirectory& run) {
 void stage_evidence(const RunDirectory& run, const PortableTarget& target, BundleStage& stage,
                     std::vector<std::string>& notes) {
   static const re2::RE2 evidence(
-      R"([\w-]+\.(jsonl?|yaml|log|html|xml|svg|csv)(\.zst)?|nodes/\w+/(std(out|err)\.(log|alarms)|(starts|sdk|antithesis)[\d-]*\.jsonl))");
+      R"([\w-]+\.(jsonl?|yaml|log|html|xml|svg|csv)(\.zst)?|nodes/\w+/(std(out|err)\.(log|alarms)|(starts|sdk|antithesis)[\w-]*\.jsonl))");
   const bool has_safe_logs = !target.captures || has_redacted_logs(run);
   if (!has_safe_logs)
     notes.emplace_back("The logs are not included, because the run did not remove captured secrets from them.");

@@ -59,7 +59,7 @@ std::optional<OpenedFile> opened_file_of(pid_t thread, const seccomp_data& call)
   return OpenedFile{
       thread,
       absolute_argument(thread, has_directory ? low_word(call.args[0]) : AT_FDCWD, call.args[has_directory ? 1 : 0]),
-      writes, (flags & O_APPEND) != 0};
+      writes, (flags & O_APPEND) != 0, (flags & O_TRUNC) != 0};
 }
 
 std::optional<Paths> paths_of(pid_t thread, const seccomp_data& call) {

@@ -26,7 +26,7 @@ std::optional<Paths> paths_of(pid_t thread, const seccomp_data& call);
 struct OpenedFile {
   pid_t thread = 0;
   std::filesystem::path path;  // absolute, but with its links
-  bool writes = false, appends = false;
+  bool writes = false, appends = false, truncates = false;
 };
 // Returns nullopt for other calls, and for a write that needs the file to exist or to be absent.
 std::optional<OpenedFile> opened_file_of(pid_t thread, const seccomp_data& call);
