@@ -30,6 +30,7 @@ void merge(YamlNode& base, const YamlNode& over) {
     base = over;
     return;
   }
+  base.place = over.place;  // so that an error about a missing key cites the user's file
   for (const Entry& entry : over.entries) {
     const auto same_key = [&](const Entry& other) { return other.key == entry.key; };
     const auto found = std::ranges::find_if(base.entries, same_key);
