@@ -26,6 +26,7 @@ void ExerciseCheck::observe(const checker::Event& event) {
     if (const std::string note = event.f == nemesis::NamedAction::name ? event.value.text_at("note") : "";
         note.starts_with("started "))
       actions_[event.value.field_or<std::int64_t>("id")] = event.f + note.substr(note.find(' '));
+    if (event.f == unhealed_event) unhealed_ = event.value.text_at("what");
     has_commands_ |= command_of(event).has_value();
     if (event.f == "step") load_served_during_steps_ = load_served_;
     return;
@@ -99,6 +100,7 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
     missing.push_back({fmt::format("a power failure could not discard all unsynced writes ({:.400})", weakened->note),
                        weakened->missed_nodes});
   }
+  if (!unhealed_.empty()) missing.push_back({"the cluster was not required to serve afterwards: " + unhealed_, false});
   if (!stages_.intent) return missing;
   for (const auto& [kind, attempts] : kinds) {
     if (attempts.worked > 0) continue;

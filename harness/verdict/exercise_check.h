@@ -49,6 +49,7 @@ class ExerciseCheck {
   std::map<std::int64_t, std::string> actions_;  // by fault: "action compact"; each counts as a kind of fault
   std::uint64_t ok_ = 0;
   bool load_served_ = false, load_served_during_steps_ = false, steps_wrote_ = false, anyone_wrote_ = false;
+  std::string unhealed_;
   bool has_commands_ = false;
 };
 

@@ -73,6 +73,8 @@ struct FinalWrites {
   bool is_loss = false;  // the writes were acknowledged, but no read returned them
 };
 
+inline constexpr const char* unhealed_event = "unhealed";  // its field "what" names what healing could not undo
+
 checker::Event to_event(const FinalWrites& writes);
 checker::Event to_event(const RunIntent& intent);
 checker::Event to_event(const ReadBack& reads);

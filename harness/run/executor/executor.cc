@@ -116,7 +116,10 @@ void Executor::record(const ExecutedStep& step) const {
 void Executor::finish() {
   stop_bulk_.request_stop();
   unhealed_ = faults_.heal_all();
-  if (unhealed_) environment_.log(*unhealed_);
+  if (unhealed_) {
+    environment_.log(*unhealed_);
+    environment_.recorder.record(harness_event(unhealed_event, {{"what", *unhealed_}}));
+  }
   if (on_course_ && !script_.is_search()) report_background_faults_without_effect();
   for (const nemesis::Node& node : faults_.roster().removed) environment_.control.retire(node);
   for (auto& [name, response] : std::exchange(requests_, {})) response.get();
