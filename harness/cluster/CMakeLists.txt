@@ -2,7 +2,8 @@
 harness_library(cluster
   SOURCES
     builds/build_files.cc builds/container.cc builds/find_binary.cc builds/image.cc builds/version.cc
-    commands/command_process.cc commands/command_schedule.cc commands/command_site.cc commands/test_template.cc
+    commands/command_process.cc commands/command_schedule.cc commands/command_site.cc commands/failed_tests.cc
+    commands/test_template.cc
     hosts/agent_script.cc hosts/evidence_text.cc hosts/frames.cc hosts/host_address.cc hosts/host_connection.cc
     hosts/host_injector.cc hosts/host_packet_watch.cc hosts/host_traffic.cc hosts/hosted_nodes.cc hosts/hosts.cc
     hosts/node_setup.cc
@@ -30,6 +31,7 @@ ordeal_test(harness_cluster_test
   SOURCES
     adapter/adapter_check_test.cc adapter/adapter_protocol_test.cc adapter/adapter_test.cc
     builds/container_test.cc builds/find_binary_test.cc builds/version_test.cc
+    commands/failed_tests_test.cc
     clients/classify_test.cc clients/client_behaviors_test.cc clients/etcd_client_test.cc clients/protocols_test.cc
     clients/raftd_client_test.cc clients/redirected_client_test.cc clients/set_and_counter_test.cc
     clients/templated_client_test.cc clients/watch_response_test.cc

@@ -23,14 +23,37 @@ struct CommandFailure {
   std::string what, cause{}, hint{};
 };
 
+bool is_of_stack_trace(const std::string& line) {
+  static const RE2 frame(
+      R"(^(Traceback \(most recent|Exception in thread|\s+File ".*", line \d|\s+at .*\.[a-z]+:\d+(:\d+|\))))");
+  return RE2::PartialMatch(line, frame);
+}
+
+// A program that logs an exception and then prints a sentence of its own has handled that exception.
+CommandEvent without_handled_exception(CommandEvent command) {
+  static const RE2 is_indented(R"(^\s)"), is_sentence(R"(^\S.* .*[a-z]{2})"),
+      of_runtime(
+          R"(^(Node\.js v|Caused by|note: |g?make\b|npm |exit status|DETAIL|HINT|CONTEXT|LINE|\S+(Error|Exception)\b))");
+  std::vector<std::string>& lines = command.last_lines;
+  const auto frame = std::find_if(lines.rbegin(), lines.rend(), is_of_stack_trace);
+  if (frame == lines.rend()) return command;
+  auto rest =
+      std::find_if_not(frame.base(), lines.end(), [](auto& line) { return RE2::PartialMatch(line, is_indented); });
+  if (rest != lines.end() && frame->find("File \"") != std::string::npos) ++rest;  // Python names the exception last
+  if (rest != lines.end() && RE2::PartialMatch(lines.back(), is_sentence) &&
+      !RE2::PartialMatch(lines.back(), of_runtime))
+    lines.erase(lines.begin(), rest);
+  return command;
+}
+
 CommandFailure failure_of_exit(const CommandEvent& command) {
   static const RE2 missing_code(
       R"(^(ModuleNotFound|Import|Syntax|Indentation|Tab)Error\b|can't open file '|: No module named |)"
       R"(^\S*sh: (\d+: )?(cannot|Can't) open |Unable to access jarfile|Can't open perl script)");
-  static const RE2 missing_code_before_end(R"(^\S+: (line )?\d+: [Ss]yntax error|^Error: Cannot find module '|)"
-                                           R"(^Error: Could not find or load main class|\(LoadError\)$)");
-  static const RE2 exception(
-      R"(^(Traceback \(most recent|Exception in thread|\s+File ".*", line \d|\s+at .*\.[a-z]+:\d+(:\d+|\))))");
+  static const RE2 missing_code_before_end(
+      R"(^\S+: (line )?\d+: [Ss]yntax error|^Error: Cannot find module '|)"
+      R"(^Error: Could not find or load main class|\(LoadError\)$|)"
+      R"(errors? during collection|no tests ran in|\[(build|setup) failed\]$|[Aa]ddress already in use)");
   static const RE2 assertion(R"(Assertion(Failed)?Error|[Aa]ssertion .*failed)");
   const std::vector<std::string>& lines = command.last_lines;
   const auto last_match = [&](const RE2& pattern) {
@@ -44,11 +67,13 @@ CommandFailure failure_of_exit(const CommandEvent& command) {
   if (command.status.came_from_outside() || command.status.means_signal(SIGKILL))
     return {Verdict::unknown, "was killed" + status, "",
             "look for a `kill 0`, a lack of memory, or a computation beyond `test.within`"};
+  if (command.status.code() == 124) return {Verdict::unknown, "was ended by timeout(1)" + status};
   if (const std::string line = last_match(missing_code_before_end);
       !line.empty() || RE2::PartialMatch(last, missing_code) || command.status.code() == 126 ||
       command.status.code() == 127)
     return {Verdict::unknown, "could not start" + status, line.empty() ? last : line};
-  if (command.status.signal() || is_crash_exit(command.status, lines) || !last_match(exception).empty()) {
+  if (command.status.signal() || is_crash_exit(command.status, lines) ||
+      std::ranges::any_of(lines, is_of_stack_trace)) {
     const std::string cause = crash_report({.node = {}, .status = command.status, .last_lines = lines}).cause;
     return {Verdict::unavailable, "crashed" + status, cause,
             runs_under_faults(command.kind) ? "a command that runs under faults must tolerate failed requests" : ""};
@@ -60,13 +85,30 @@ CommandFailure failure_of_exit(const CommandEvent& command) {
 CommandFailure failure_of_command(const CommandEvent& command, const TestSpec& test) {
   using enum CommandEvent::State;
   if (command.has_succeeded() || command.state == stopped) return {Verdict::valid, ""};
-  if (command.state == exited) return failure_of_exit(command);
+  if (command.state == exited) return failure_of_exit(without_handled_exception(command));
   if (command.state == not_started) return {Verdict::unknown, "could not start", command.status.text()};
   if (command.state != timed_out) return {Verdict::unknown, "was still running when the run ended"};
   const std::string what = "did not exit within " + duration_text(test.within);
   if (!runs_under_faults(command.kind)) return {Verdict::unknown, what, "", "raise `test.within` if it needs longer"};
   return {Verdict::unknown, what + " of healing", "",
           "let it exit once $ORDEAL_STOP_FILE exists, or raise `test.within`"};
+}
+
+// Each failed test of a test runner is a failure of its own, so that a known one hides no other.
+std::vector<CommandFailure> failures_of_command(const CommandEvent& command, const TestSpec& test) {
+  static const RE2 exception(R"(^\S+: ([\w.]*(?:Error|Exception))\b)");
+  const CommandFailure whole = failure_of_command(command, test);
+  if (command.failed_tests.empty() || command.kind == CommandKind::first) return {whole};
+  std::vector<CommandFailure> failures;
+  for (const std::string& failed : command.failed_tests) {
+    std::string type;
+    const bool has_crashed = RE2::PartialMatch(failed, exception, &type) && !type.starts_with("Assert");
+    failures.push_back({has_crashed ? Verdict::unavailable : Verdict::invalid, "failed a test", failed});
+  }
+  if (whole.cause.starts_with("panic: ")) failures.pop_back();  // Go reports that test as failed, too
+  if (whole.cause.starts_with("panic: ") || (whole.verdict == Verdict::unavailable && command.status.signal()))
+    failures.push_back(whole);
+  return failures;
 }
 
 checker::CheckResult result_of_failure(const CommandEvent& command, CommandFailure failure) {
@@ -107,22 +149,26 @@ std::vector<CommandCheck::Invocation> CommandCheck::drivers() const {
 checker::CheckResult CommandCheck::result(const Context& context) const {
   checker::CheckResult worst{{finding_without_failure(context)}};
   for (const auto& [number, one] : invocations_) {
-    const CommandFailure failure = failure_of_command(one.last, context.test);
-    if (failure.verdict > worst.finding.verdict) worst = result_of_failure(one.last, failure);
+    for (const CommandFailure& failure : failures_of_command(one.last, context.test)) {
+      if (failure.verdict > worst.finding.verdict) worst = result_of_failure(one.last, failure);
+    }
   }
   return worst;
 }
 
 std::vector<Violation> CommandCheck::violations(const TestSpec& test) const {
   std::vector<Violation> violations;
-  for (const Verdict verdict : {Verdict::invalid, Verdict::unavailable}) {
-    for (const auto& [number, one] : invocations_) {
-      const CommandFailure failure = failure_of_command(one.last, test);
-      if (failure.verdict != verdict) continue;
+  for (const auto& [number, one] : invocations_) {
+    for (const CommandFailure& failure : failures_of_command(one.last, test)) {
+      if (failure.verdict < Verdict::unavailable) continue;
       const checker::CheckResult result = result_of_failure(one.last, failure);
       violations.push_back(violation_in(result.finding, result.anomaly));
+      if (one.last.failed_tests.empty()) continue;
+      const std::string of_whole = result_of_failure(one.last, failure_of_exit(one.last)).anomaly;
+      violations.back().former_anomaly = violation_in(result.finding, of_whole).former_anomaly;
     }
   }
+  std::ranges::stable_sort(violations, std::greater(), [](const Violation& one) { return one.finding.verdict; });
   return violations;
 }
 

@@ -63,6 +63,7 @@ void CommandProcess::end(CommandEvent::State as) {
   for (int reads = 0; reads < reads_of_largest_pipe && copy_output();) ++reads;
   if (!line_.empty()) site_.log(take_line());
   if (state_.has_succeeded()) return;
+  state_.failed_tests = failed_tests_.descriptions();
   const NodeExit exit{.node = {}, .status = state_.status, .last_lines = {last_lines_.begin(), last_lines_.end()}};
   while (last_lines_.size() > recorded_lines) last_lines_.pop_front();
   state_.last_lines.assign(last_lines_.begin(), last_lines_.end());
@@ -91,7 +92,7 @@ bool CommandProcess::copy_output() {
 std::string CommandProcess::take_line() {
   constexpr std::size_t kept_lines = 1000, longest_line = 4000;
   if (line_.ends_with('\r')) line_.pop_back();
-  if (!line_.empty()) last_lines_.push_back(printable(line_));
+  if (!line_.empty()) failed_tests_.observe(last_lines_.emplace_back(printable(line_)));
   if (last_lines_.size() > kept_lines) last_lines_.pop_front();
   return fmt::format("{} #{} | {}\n", state_.name, state_.number, printable(std::exchange(line_, {}), longest_line));
 }

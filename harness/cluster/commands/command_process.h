@@ -8,6 +8,7 @@
 #include <string>
 
 #include "harness/cluster/commands/command_site.h"
+#include "harness/cluster/commands/failed_tests.h"
 #include "harness/record/events/command_event.h"
 #include "nemesis/inject/disk/call_listener.h"
 
@@ -31,6 +32,7 @@ class CommandProcess {
   os::Pipe output_;
   std::string line_;
   std::deque<std::string> last_lines_;
+  FailedTests failed_tests_;
   std::optional<nemesis::CallListener> listener_;
   std::optional<os::Process> process_;
 };

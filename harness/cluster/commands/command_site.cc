@@ -40,12 +40,15 @@ CommandSite::CommandSite(const TestSpec& test, const NodeProcesses& cluster)
   fs::permissions(stop_faults, fs::perms::owner_all);
   std::vector<std::string> endpoints;
   for (const nemesis::Node& node : cluster.serving_nodes()) endpoints.push_back(cluster.endpoint(node));
-  environment_ = {{"ORDEAL_ENDPOINTS", fmt::to_string(fmt::join(endpoints, ","))},
-                  {"ORDEAL_DATA_DIRS", substitute("${nodes:{data}}", variables_)},
-                  {"ORDEAL_SCRATCH", scratch_},
-                  {"ORDEAL_STOP_FILE", directory_ / "stop"},
-                  {"ANTITHESIS_STOP_FAULTS", stop_faults},
-                  {"PYTHONUNBUFFERED", "1"}};  // or a command that hangs would show no output
+  const char* go_flags = std::getenv("GOFLAGS");
+  environment_ = {
+      {"ORDEAL_ENDPOINTS", fmt::to_string(fmt::join(endpoints, ","))},
+      {"ORDEAL_DATA_DIRS", substitute("${nodes:{data}}", variables_)},
+      {"ORDEAL_SCRATCH", scratch_},
+      {"ORDEAL_STOP_FILE", directory_ / "stop"},
+      {"ANTITHESIS_STOP_FAULTS", stop_faults},
+      {"GOFLAGS", fmt::format("-count=1 {}", go_flags != nullptr ? go_flags : "")},  // or `go test` may replay a pass
+      {"PYTHONUNBUFFERED", "1"}};  // or a command that hangs would show no output
   for (const auto& [name, value] : test.environment) environment_[name] = substitute(value, variables_);
   if (test.image) mount_image(*test.image, cluster);
 }

@@ -26,10 +26,11 @@ struct CommandEvent {
   std::string name{};
   CommandKind kind = CommandKind::first;
   State state = State::declared;
-  std::int64_t number = 0;                // of the invocation, from 1
-  os::ExitStatus status{};                // or why it did not start
-  std::vector<std::string> last_lines{};  // printable and redacted; none after a success
-  std::chrono::nanoseconds monotonic{0};  // CLOCK_MONOTONIC at the event
+  std::int64_t number = 0;                  // of the invocation, from 1
+  os::ExitStatus status{};                  // or why it did not start
+  std::vector<std::string> last_lines{};    // printable and redacted; none after a success
+  std::chrono::nanoseconds monotonic{0};    // CLOCK_MONOTONIC at the event
+  std::vector<std::string> failed_tests{};  // as a test runner has reported them
 
   bool has_succeeded() const { return state == State::exited && status.code() == 0; }
 };

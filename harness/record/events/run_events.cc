@@ -24,7 +24,7 @@ inline constexpr bool keeps_underscores<CommandKind> = true;
 
 BOOST_DESCRIBE_STRUCT(RunBegan, (), (started, command, build, zero_unix, firewall, missing))
 BOOST_DESCRIBE_STRUCT(ExecutedStep, (), (line, text, result, verdict, detail, expected, outage, lagging))
-BOOST_DESCRIBE_STRUCT(CommandEvent, (), (name, kind, state, number, status, last_lines, monotonic))
+BOOST_DESCRIBE_STRUCT(CommandEvent, (), (name, kind, state, number, status, last_lines, monotonic, failed_tests))
 BOOST_DESCRIBE_STRUCT(MemberProgress, (), (node, state, detail, has_other_value))
 BOOST_DESCRIBE_STRUCT(NodeRecovery, (), (node, attempts, last_error, excused, ended, last_failure))
 BOOST_DESCRIBE_STRUCT(Strain, (), (wait, late, queued, sync))
