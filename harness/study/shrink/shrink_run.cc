@@ -13,6 +13,7 @@
 #include "harness/record/history/history_source.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/study/bisect/confidence.h"
 #include "harness/study/shrink/candidate.h"
 #include "harness/study/shrink/exact_shrink.h"
@@ -53,6 +54,8 @@ class Shrinker {
     const std::string what = "a scenario of " + counted(all.steps.size(), "step");
     // A regression test that fails rarely only needs more runs.
     if (!(options_.is_regression ? fails_once(all, what) : fails(all, what))) return give_up();
+    // A verifier may fail for a reason of its own, such as too little work, and then also fails after the fix.
+    needs_faults_ = options_.is_regression && !sends_requests(run_.test.target.target) && !fails_without_faults(all);
     const Measured best = search(without_idle_faults({all, last_rate_, last_effects_}));
     return best.rate.failed == 0 ? give_up()
                                  : ShrunkRun{.scenario = result(best, all.steps.size(), to_yaml(best.script))};
@@ -239,7 +242,17 @@ class Shrinker {
 
   bool accept(const Script& candidate, bool failed, const std::string& what) {
     if (!interrupted()) options_.report(fmt::format("{:<7}with {}", failed ? "fails" : "passes", what));
+    if (failed && needs_faults_ && fails_without_faults(candidate)) {
+      options_.report("rejected: it also fails without its faults");
+      return false;
+    }
     return failed && passes_control(candidate);
+  }
+
+  bool fails_without_faults(const Script& candidate) {
+    const std::optional<Test> test = make_candidate_(run_.test, with_only_faults(candidate, {}));
+    const ScratchDirectory scratch(options_.directory.string() + "-control");
+    return test && trial(*test, std::nullopt, {.batch = batch_, .directory = scratch.path()}).rate.failed > 0;
   }
 
   bool passes_control(const Script& candidate) {
@@ -264,7 +277,7 @@ class Shrinker {
   BatchOptions batch_ = options_.batch;
   const Clock::time_point start_ = Clock::now();
   MakeCandidate make_candidate_ = candidate_of_steps;
-  bool has_failed_control_ = false;
+  bool has_failed_control_ = false, needs_faults_ = false;
   Rate all_runs_;
   std::uint64_t seeds_used_ = 0;             // no seed is used twice, or the search would adapt the script to it
   Rate last_rate_;                           // of the last batch
