@@ -18,6 +18,7 @@
 #include "harness/text/escape.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
+#include "harness/verdict/sdk_finding.h"
 
 namespace ordeal::harness {
 
@@ -97,6 +98,13 @@ std::string headline_with(const CampaignSummary& night, std::string (*quote)(con
     text += fmt::format("; {} never ran", counted(night.never_run.size(), "test"));
   if (const std::vector<std::string> kinds = never_worked(night); !kinds.empty())
     text += "; never worked: " + quote(for_terminal(fmt::to_string(fmt::join(kinds, ", "))));
+  std::size_t unsatisfied = 0;
+  for (const CampaignCoveragePoint& point : night.situations) {
+    if (point.runs > 0 || !point.name.starts_with(sdk_point_prefix) || ++unsatisfied > 3) continue;
+    text += fmt::format("{}{}", unsatisfied == 1 ? "; never satisfied: " : ", ",
+                        quote(elided(for_terminal(point.name.substr(sdk_point_prefix.size())), 80)));
+  }
+  if (unsatisfied > 3) text += fmt::format(" and {} more", unsatisfied - 3);
   if (!night.missing.empty())
     text += "; missing on this machine: " + quote(for_terminal(fmt::to_string(fmt::join(night.missing, ", "))));
   return text;
