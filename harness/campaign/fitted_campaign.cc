@@ -35,7 +35,7 @@ std::chrono::nanoseconds generated_timeout(const CampaignPlan& plan, const Targe
     return pace.stretch(std::chrono::minutes(30)) + 300 * pace.extra_outage + target.growth.released_within;
   // Any other generated script restarts nodes dozens of times.
   return pace.stretch(RunLimits().timeout) + 100 * pace.extra_outage + 100 * pace.request_timeout({}) +
-         3 * command_time_limit(target);
+         4 * command_time_limit(target);
 }
 
 std::vector<script::Scenario> load_shipped_scenarios(const Target& target) {
@@ -64,9 +64,7 @@ std::set<std::filesystem::path> unsupported_scenarios(const Capabilities& capabi
   }
   for (const RunSource& source : run_sources()) {
     const auto generator = source.measures_growth ? source.generate : generate::random_script;
-    if (!script::compile({generator(0, capabilities)}, capabilities).unsupported.empty() ||
-        (source.is_sweep && !capabilities.can(Capability::send_requests)))
-      files.emplace(source.name);
+    if (!script::compile({generator(0, capabilities)}, capabilities).unsupported.empty()) files.emplace(source.name);
   }
   return files;
 }
@@ -110,16 +108,10 @@ script::Script with_all_responses(script::Script open) {
 
 // A short simulated test, and its counterpart in real time.
 std::pair<Test, Test> trial_tests(const Test& sample) {
-  const Target& target = sample.target.target;
-  if (sends_requests(target)) {
-    const SweepSubject subject{sample, generate::short_scripts(0, sample.capabilities())};
-    return {subject.test_of({0, {generate::survey_of(nemesis::EventKind::thread)}}),
-            with_script(sample, with_all_responses(subject.scripts.front().script))};
-  }
-  const Test real = with_script(sample, generate::random_script(0, sample.capabilities()));
-  Test simulated = real;
-  simulated.clock.is_simulated = true;
-  return {simulated, real};
+  const SweepSubject subject{sample, generate::short_scripts(0, sample.capabilities())};
+  return {subject.test_of({0, {generate::survey_of(nemesis::EventKind::thread)}}),
+          with_script(sample, generate::for_load_of(sample.capabilities(),
+                                                    with_all_responses(subject.scripts.front().script)))};
 }
 
 // It elects, replicates and restarts. A target that needs longer for that would get too few simulated runs.

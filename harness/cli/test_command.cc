@@ -79,9 +79,6 @@ int sweep_scenarios(const TestFlags& flags, const std::vector<std::string>& name
     if (source_named(name).generate != nullptr)
       request.seed = request.seed.value_or(0);  // so that --resume finds the sweep
     const Test& test = sweep.test = importer.load(request);
-    if (!sends_requests(test.target.target))
-      throw ConfigError(
-          "--sweep needs ordeal's own requests, but the target file defines `test`; use `ordeal campaign general`");
     if (source_named(name).generate == generate::random_script) {
       if (!request.overrides.empty()) throw ConfigError("--set: a sweep of `random` chooses its own settings");
       std::ranges::move(generate::short_scripts(test.seed(), test.target.target), std::back_inserter(sweep.scripts));

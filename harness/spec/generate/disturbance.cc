@@ -72,6 +72,7 @@ std::vector<Disturbance> disturbances_at(const nemesis::Event& point, const scri
   };
   std::vector<Disturbance> all;
   for (const Disturbance::Kind kind : kinds_that_suit(point)) {
+    if (kind == Disturbance::Kind::request && !capabilities.can(Capability::send_requests)) continue;
     if (kind == Disturbance::Kind::transfer && voters.size() < 2) continue;
     if (kind == Disturbance::Kind::removal && std::ssize(voters) <= std::max(2, capabilities.target.nodes.least))
       continue;

@@ -112,7 +112,7 @@ class ProfileChooser {
                                                                          : std::array{3, 3, 3, 3, 4, 5});
     if (!needs_minority && one_in(focuses_on({membership_change}) ? 3 : 8)) nodes = one_in(3) ? 1 : 2;
     settings_.nodes = std::clamp(nodes, target_.nodes.least, target_.nodes.most);
-    profile_.changes_members = capabilities_.can(Capability::change_members) &&
+    profile_.changes_members = capabilities_.can(nemesis::Ability::members) &&
                                (focuses_on({membership_change}) || one_in(profile_.is_storm ? 2 : 4));
     if (profile_.changes_members) settings_.spares = std::min(2, target_.nodes.most - settings_.nodes);
     const bool shrinks = nodes < 3 || one_in(focuses_on({membership_change}) || profile_.is_storm ? 2 : 4);
@@ -282,7 +282,7 @@ std::vector<Activity> supported_activities(const Capabilities& capabilities) {
   std::vector all{replication,         election,   catch_up, membership_change, snapshot_save,
                   leadership_transfer, truncation, restart,  snapshot_transfer};
   if (!capabilities.target.actions.empty() && capabilities.can({nemesis::NamedActionSpec{}})) all.push_back(action);
-  if (!capabilities.can(Capability::change_members)) std::erase(all, membership_change);
+  if (!capabilities.can(nemesis::Ability::members)) std::erase(all, membership_change);
   if (!capabilities.target.transfer) std::erase(all, leadership_transfer);
   if (!capabilities.can({nemesis::KillSpec{}})) std::erase(all, restart);
   return all;

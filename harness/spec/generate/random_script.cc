@@ -7,10 +7,9 @@
 #include "harness/spec/generate/episodes/generator.h"
 
 namespace ordeal::harness::generate {
-namespace {
 
-// Only the test commands send requests. They get a moment wherever the script would have waited for a response.
-script::Script without_requests(script::Script generated) {
+script::Script for_load_of(const Capabilities& capabilities, script::Script generated) {
+  if (capabilities.can(Capability::send_requests)) return generated;
   using namespace script;
   generated.strict = generated.has_load = false;
   for (Step& step : std::exchange(generated.steps, {})) {
@@ -26,6 +25,8 @@ script::Script without_requests(script::Script generated) {
   return generated;
 }
 
+namespace {
+
 script::Script script_with(const Profile& profile, std::uint64_t seed, const Capabilities& capabilities,
                            nemesis::Draw& random) {
   const std::string_view focus = profile.theme != nullptr ? profile.theme->name : name_of(profile.focus);
@@ -35,8 +36,7 @@ script::Script script_with(const Profile& profile, std::uint64_t seed, const Cap
                            .has_load = true,
                            .exploratory = true,
                            .steps = Generator(profile, capabilities, random).generate()};
-  if (!capabilities.can(Capability::send_requests)) return without_requests(std::move(generated));
-  return generated;
+  return for_load_of(capabilities, std::move(generated));
 }
 
 }  // namespace

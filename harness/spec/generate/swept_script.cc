@@ -4,6 +4,7 @@
 #include <span>
 
 #include "harness/spec/generate/builder.h"
+#include "harness/spec/generate/random_script.h"
 #include "harness/spec/script/names.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/spec/target/capabilities.h"
@@ -276,7 +277,7 @@ SweptScript as_swept(script::Script script) {
 
 script::Script disturbed(const SweptScript& swept, const std::vector<Disturbance>& disturbances,
                          const Capabilities& capabilities) {
-  return DisturbedScript(swept, capabilities).build(disturbances);
+  return for_load_of(capabilities, DisturbedScript(swept, capabilities).build(disturbances));
 }
 
 }  // namespace ordeal::harness::generate

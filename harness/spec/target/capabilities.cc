@@ -155,8 +155,6 @@ std::string_view excluded_by(const nemesis::FaultSpec& fault, const Target& targ
     constexpr bool needs_storage = mechanism_of<typename Spec::Fault>() == Mechanism::disks ||
                                    std::is_same_v<Spec, KillSpec> || std::is_same_v<Spec, StopSpec> ||
                                    std::is_same_v<Spec, CrashLoopSpec> || std::is_same_v<Spec, UpgradeSpec>;
-    // Test commands cannot know that a node is no longer required to serve.
-    if (target.test && (std::is_same_v<Spec, MembershipSpec> || std::is_same_v<Spec, CorruptFileSpec>)) return "test";
     if (needs_storage && target.is_volatile) return "storage: memory";
     return std::ranges::count(target.unsupported_faults, Spec::Fault::name) > 0 ? "unsupported.faults" : "";
   };
@@ -295,8 +293,6 @@ std::optional<Lack> Capabilities::lack_of(Capability capability) const {
     case Capability::send_requests:
       return lack_unless_empty(target.test ? "this step needs ordeal's own clients, but the target file defines `test`"
                                            : "");
-    case Capability::change_members:
-      return target.test ? lack_of(Capability::send_requests) : lack_of(Ability::members);
     case Capability::probe_leader:
       return lack_unless_empty(target.leader ? "" : "`pin: leader` needs `leader` in the target file");
     case Capability::detect_corruption:

@@ -26,7 +26,6 @@ struct Venue {
 enum class Capability : std::uint8_t {
   start_nodes,
   send_requests,  // of ordeal's own clients
-  change_members,
   probe_leader,
   detect_corruption,
   read_log_index,

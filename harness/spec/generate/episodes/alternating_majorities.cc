@@ -31,7 +31,7 @@ struct Generator::Sides {
 
 void Generator::alternating_majorities() {
   const std::size_t size = voters_.size();
-  const bool removes = capabilities_.can(Capability::change_members) && size > 3 && !one_in(size % 2 == 0 ? 4 : 2);
+  const bool removes = capabilities_.can(nemesis::Ability::members) && size > 3 && !one_in(size % 2 == 0 ? 4 : 2);
   // An even number of voters needs two pivots, unless a side can get its majority by a removal.
   const std::size_t pivot_count = size % 2 == 0 && !removes ? 2 : 1;
   const auto [left, rest] = split(joined({leader_}, shuffled(followers())), (size - pivot_count) / 2);
