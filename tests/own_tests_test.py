@@ -10,29 +10,36 @@ from pathlib import Path
 from verdict_laws_test import ORDEAL, URL, Project, fault, main, write
 
 UNTIL_STOP = 'while [ ! -e "$ORDEAL_STOP_FILE" ]; do sleep 0.2; done'
+REQUEST = "curl -s --noproxy '*' -m 1 -o /dev/null http://${ORDEAL_ENDPOINTS%%,*}/status"
+SILENT = {"needs-traffic": False}
 PAUSE = fault("pause", ["n1"], 0.3)
+HANDLES_EXCEPTION = """import traceback
+try: {}['row']
+except KeyError: traceback.print_exc()
+print('3 keys are missing'); raise SystemExit(1)"""
 
 
 def shell(script):
     return ["sh", "-c", script]
 
 
-def assertion(holds, redirection):
-    line = {"antithesis_assert": {"assert_type": "always", "hit": True, "condition": holds, "message": "sums match"}}
+def assertion(holds, redirection='>>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"', **fields):
+    line = {"antithesis_assert": {"assert_type": "always", "hit": True, "condition": holds, "message": "sums match",
+                                  **fields}}
     return f"(echo '{json.dumps(line)}' {redirection})"
 
 
 class Raftd(Project):
     def commands(self, **test):
-        keys = {"driver": shell(UNTIL_STOP), "verifier": ["true"], "within": "5s", **test}
-        self.save("target", {"extends": "raftd", "test": {key: value for key, value in keys.items() if value}})
+        keys = {"driver": shell(UNTIL_STOP), "verifier": ["true"], "within": "5s", **SILENT, **test}
+        self.save("target", {"extends": "raftd", "test": {key: value for key, value in keys.items() if value is not None}})
 
-    def template(self, directory="tests", **scripts):
+    def template(self, directory="tests", keys=None, **scripts):
         (self.root / directory).mkdir(parents=True, exist_ok=True)
         for name, script in scripts.items():
             (self.root / directory / name).write_text(f"#!/bin/sh\n{script}\n")
             (self.root / directory / name).chmod(0o755)
-        self.commands(driver=None, verifier=None, template="${here}/tests")
+        self.commands(driver=None, verifier=None, template="${here}/tests", **keys or {})
 
     def stored(self, name):
         return (self.root / "store/latest" / name).read_text()
@@ -59,6 +66,10 @@ class Commands(Raftd):
                 ({"verifier": ["./check"]}, 2, r"verifier could not start.*\$\{here\}"),
                 ({"verifier": ["sh", "check.sh"]}, 2, "verifier could not start"),
                 ({"verifier": [*python, "import driver_library"]}, 2, "could not start.*driver_library"),
+                ({"driver": ["timeout", "0.5", "sleep", "9"]}, 2, "UNKNOWN.*timeout"),
+                ({"driver": shell("echo 'bind: address already in use'; false")}, 2, "could not start"),
+                ({"verifier": shell("echo 'no tests ran in 0.1s'; exit 5")}, 2, "could not start"),
+                ({"verifier": [*python, HANDLES_EXCEPTION]}, 1, r"^.*INVALID A test.*fingerprint \S*keys-are-missing"),
                 ({"driver": ["true"]}, 2, "no driver overlapped"),
                 ({"driver": ["sleep", "0.1"], "repeat": "parallel"}, 0, r"driver \(\d+ times\)"),
                 ({"verifier": None}, 2, "nothing verified"),
@@ -108,6 +119,10 @@ class Commands(Raftd):
                            ({"driver": ["load", "${ip}"]}, "unknown variable")]:
             self.commands(**keys)
             self.simulate(254, self.plan(1, PAUSE), says=says)
+
+    def test_a_missing_key_is_reported_in_the_file_that_removes_it(self):
+        (self.root / "target.yaml").write_text("extends: raftd\nname:\n")
+        self.simulate(254, self.plan(1, PAUSE), says=r"target.yaml:\d.*name")
 
     def test_a_failure_replays_shrinks_and_travels_in_a_bundle(self):
         self.template(singleton_driver_wait=UNTIL_STOP,
@@ -178,14 +193,121 @@ class Templates(Raftd):
             "command": ["${binary}", "--id=1", "--cluster=1=${ip}:7100", "--client-address=${ip}:8100",
                         "--data=${data}"], "leader": {"http": URL + "status", "field": "role", "equals": "leader"},
             "roles": {"store": {"count": 1}, "agent": agent},
-            "test": {"image": self.image("client", "sh", "sleep"), "template": "/opt/v1"}})
+            "test": {"image": self.image("client", "sh", "sleep"), "template": "/opt/v1", **SILENT}})
         self.simulate(0, self.plan(1, fault("kill", ["n2"], 0.3)))
+
+
+class Obligations(Raftd):
+    def driver(self, script=f"while [ ! -e $ORDEAL_STOP_FILE ]; do {REQUEST}; sleep 0.2; done", keys=None, **others):
+        shutil.rmtree(self.root / "tests", ignore_errors=True)
+        self.template(keys={"needs-traffic": None, **(keys or {})}, singleton_driver_a=script, **others)
+
+    def test_a_pass_needs_traffic_of_the_commands_around_a_fault(self):
+        loop = "while [ ! -e $ORDEAL_STOP_FILE ]; do %s; sleep 0.2; done"
+        for script, code, says in [(loop % REQUEST, 0, "overlapped 1 effective"),
+                                   ("sleep 3; " + loop % REQUEST, 0, "overlapped 1 effective"),
+                                   (UNTIL_STOP, 2, "no request of the drivers reached a node"),
+                                   (loop % "curl -sm 1 --noproxy '*' http://10.77.0.1:9/", 2, "no request"),
+                                   (f"{REQUEST}; {UNTIL_STOP}", 2, "no driver overlapped")]:
+            self.driver(script, finally_a="true")
+            self.simulate(code, self.plan(1, PAUSE), says=says)
+        for script, code in (loop % REQUEST, 0), (UNTIL_STOP, 2):
+            self.driver(script, keys={"within": "2s"}, finally_a="true")
+            self.expect(code, "run", self.plan(1, PAUSE))
+
+    def test_only_a_verification_after_the_last_fault_counts(self):
+        ends_early = f"{assertion(True)}; for i in 1 2 3 4; do {REQUEST}; sleep 0.2; done"
+        self.driver(first_a=assertion(True))
+        self.simulate(2, self.plan(1, PAUSE), says="nothing verified")
+        self.driver(ends_early)
+        self.simulate(2, self.plan(5, fault("pause", ["n3"], 0.3, 4)), says="nothing verified")
+        self.driver(ends_early, anytime_a="sleep 2")
+        self.simulate(0, self.plan(5, fault("pause", ["n3"], 0.3, 4)))
+
+    def test_an_eventually_command_waits_for_an_anytime_command(self):
+        self.driver(anytime_audit="sleep 4; echo lost; false", eventually_a="true")
+        self.simulate(1, self.plan(1, PAUSE), says="anytime_audit.*lost")
+
+    def test_children_outlive_their_command_but_only_those_of_the_setup_meet_the_verifier(self):
+        writer = "setsid -f sh -c 'while :; do echo . | tee -a %s; sleep 0.1; done'"
+        self.template(first_a=writer % "setup", serial_driver_a=f"[ -e driver ] || {writer % 'driver'}; sleep 0.2",
+                      finally_a="[ $(wc -l <driver) -gt 5 ] && rm setup driver && sleep 0.5 && [ -e setup -a ! -e driver ]")
+        self.simulate(0, self.plan(1, PAUSE))
+        self.expect(0, "run", self.plan(1, PAUSE))
+
+    def test_temporary_files_belong_to_their_run_unless_the_target_opts_out(self):
+        file, existing = self.root / "written", self.root / "existing"
+        existing.touch()
+        for keys, code in ({}, 0), ({}, 0), ({"private-tmp": False}, 0), ({}, 1):
+            self.commands(verifier=shell(f"[ -e {existing} -a ! -e {file} ] && echo kept >{file}"), **keys)
+            self.simulate(code, self.plan(1, PAUSE))
+            if not keys and not code:
+                self.assertEqual(self.stored(f"nodes/test{file}"), "kept\n")
+
+    def test_no_spelling_hides_a_failed_assertion(self):
+        for holds, fields, code in [(0, {}, 1), (1, {}, 0), ("False", {}, 1), (False, {"assert_type": "Always"}, 1),
+                                    (False, {"assert_type": "Unreachable"}, 1), (None, {}, 2),
+                                    (False, {"assert_type": "allways"}, 2), (False, {"assert_type": "Sometimes"}, 0),
+                                    (False, {"details": {"x": float("inf"), "y": float("nan")}}, 1),
+                                    (False, {"message": "Go application under test compiled with CGO enabled"}, 0)]:
+            with self.subTest(holds=holds, **fields):
+                self.commands(verifier=shell(assertion(holds, **fields)))
+                self.simulate(code, self.plan(1, PAUSE), says="assertion" * bool(code))
+
+    def test_a_buffer_that_was_never_written_is_inconclusive(self):
+        opens = "import os; out = open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'w'); print('{}', file=out, flush=%s)"
+        for flushes, code in (True, 0), (False, 2):
+            self.commands(verifier=[sys.executable, "-ISc", opens % flushes + "; os._exit(0)"])
+            self.simulate(code, self.plan(1, PAUSE), says="may lack failed assertions" * bool(code))
+
+    def test_a_known_failed_test_hides_no_other(self):
+        for known, tests, code in [("verifier-testa-lost", "A", 0), ("verifier-testa-lost", "A B", 1),
+                                   ("verifier-fail", "B", 0)]:  # the name of earlier versions
+            (self.root / "known.yaml").write_text(f"- failure: commands/{known}/*")
+            self.commands(verifier=shell(f"printf -- '--- FAIL: Test%s (0s)\\n  a_test.go:1: lost\\n' {tests}; "
+                                         "echo FAIL; false"))
+            self.expect(code, *self.campaign(self.plan(1, PAUSE), known="known.yaml", replays=1))
+
+    def test_the_headline_names_a_sometimes_that_never_held(self):
+        for holds, says in (False, 'passed.*never satisfied: `sums match`'), (True, "^(?!.*never satisfied)"):
+            self.commands(verifier=shell(assertion(holds, assert_type="sometimes", must_hit=True)))
+            self.expect(0, *self.campaign(self.plan(1, PAUSE)), says=says)
+
+    def test_commands_get_the_current_members(self):
+        removal = self.scenario({"member": {"remove": "n3", "at": "n1"}}, {"pause": {"nodes": "n1", "duration": "1s"}},
+                                nodes=3)
+        for verifier, code, says in [('[ "$ORDEAL_ENDPOINTS" = 10.77.0.1:8100,10.77.0.2:8100 ]', 0, ""),
+                                     ("echo 10.77.0.3:8100 refused; false", 2, "removed or corrupted"),
+                                     ("echo 10.77.0.2:8100 refused; false", 1, "")]:
+            self.driver(finally_a=verifier)
+            self.simulate(code, removal, says=says)
+
+    def test_a_node_that_stops_on_a_corrupted_file_is_left_out(self):
+        put = REQUEST.replace("/status", """/kv/k -X PUT -d '{"value":"v"}' -L""")
+        self.driver(f"while [ ! -e $ORDEAL_STOP_FILE ]; do {put}; sleep 0.1; done",
+                    finally_a='[ "$ORDEAL_ENDPOINTS" = 10.77.0.1:8100,10.77.0.2:8100 ]')
+        self.simulate(0, self.plan(2, fault("corrupt-file", ["n3"], 1, kinds=["truncate"]),
+                                   knobs={"snapshots": "always"}))
+
+    def test_a_sweep_runs_the_commands(self):
+        self.driver(finally_a="echo lost; false")
+        self.expect(1, "scenario", self.scenario({"sleep": "100ms"}, nodes=3), "--sweep", "--budget=1m", says="lost")
+
+    def test_a_regression_test_must_pass_without_its_faults(self):
+        was_restarted = '[ "$(grep -c "ordeal: starting" ../../n1/stderr.log)" = 2 ]'
+        self.template(singleton_driver_a=UNTIL_STOP, first_a="date +%s >began",
+                      finally_a=f'! {was_restarted} && [ $(($(date +%s) - $(cat began))) -gt 9 ]')
+        self.simulate(1, self.scenario({"sleep": "20s"}, {"kill": {"nodes": "n1", "duration": "100ms"}},
+                                       exploratory=True))
+        self.expect(0, "shrink", "store/latest", "--regression", "--to=small.yaml", says="also fails without its faults")
+        self.assertRegex((self.root / "small.yaml").read_text(), r"(?s)sleep.*kill")
 
 
 class Store(Project):
     def test_ordeal_sends_no_operation(self):
         self.build("rejects-clients")
-        self.target(calibration=None, test={"driver": shell(UNTIL_STOP), "verifier": ["true"]})
+        self.target(calibration=None, test={"driver": shell(UNTIL_STOP), **SILENT,
+                              "verifier": ["true"]})
         self.expect(0, "targets", "check", "./target.yaml", "--without-faults")
         self.expect(2, *self.campaign("storm", "random", "theme", self.plan(1, PAUSE)),  # nor do the nodes send packets
                     says="no packets were sent.* no new failure; 1 run passed")
@@ -202,11 +324,38 @@ class Store(Project):
         times = [json.loads(line)["time"] for line in (run / "operations.jsonl").read_text().splitlines()]
         self.assertTrue(start < times[0] < times[-1] < end)
 
+    def test_a_cluster_that_never_elects_a_leader_again_is_unavailable(self):
+        probe = {"command": shell("[ ${node} = n1 ] && [ ! -e ${data}/../../deposed ] && echo yes"), "matches": "yes"}
+        for script, code in ("true", 0), ("touch ../../deposed", 1):
+            self.target(leader=probe, test={"driver": shell(f"sleep 0.5; {script}; {UNTIL_STOP}"), **SILENT,
+                                            "verifier": ["true"]})
+            self.simulate(code, self.plan(1, PAUSE), says="no leader was elected within" * code)
+
+    def test_a_history_needs_a_successful_write(self):
+        for outcome, code in ("ok", 0), ("fail", 2):
+            lines = [json.dumps({"process": 0, "type": kind, "f": f, "value": value}) for kind, f, value in [
+                ("invoke", "read", None), ("ok", "read", None), ("invoke", "write", 1), (outcome, "write", 1)]]
+            (self.root / "history.jsonl").write_text("\n".join(lines))
+            self.target(test={"setup": ["cp", "${here}/history.jsonl", "."], "driver": shell(UNTIL_STOP), **SILENT,
+                              "history": "history.jsonl"})
+            self.simulate(code, self.plan(1, PAUSE), says="no successful write" * bool(code))
+
+    def test_a_node_without_an_sdk_can_fail_an_assertion(self):
+        for holds, code in (True, 0), (False, 1):
+            self.target(command=["sh", "-c", assertion(holds) + '; exec "$@"', "sh", "${binary}", "${node}", "${ip}",
+                                 "${first.ip}", "${data}"])
+            self.simulate(code, self.scenario(write(1)), says="n1 failed the assertion" * code)
+
+    def test_a_fault_that_cannot_be_undone_makes_the_result_partial(self):
+        self.target(actions={"slow": {"do": [{"command": ["true"]}], "undo": [{"command": ["false"], "within": "1s"}]}})
+        self.simulate(0, self.plan(2, fault("action", ["n2"], 0.5)), says="partial.*exercised.*was not undone")
+
     def test_a_known_crash_does_not_hide_a_failed_verifier(self):
         (self.root / "known.yaml").write_text("- failure: exits/*")
         self.build("crashes-once")
         for verifier, code in ("true", 0), ("false", 1):
-            self.target(test={"driver": shell(UNTIL_STOP), "verifier": [verifier]})
+            self.target(test={"driver": shell(UNTIL_STOP), **SILENT,
+                              "verifier": [verifier]})
             test = self.scenario({"pause": {"nodes": "n1", "duration": "100ms"}}, {"sleep": "3s"}, exploratory=True)
             self.expect(code, *self.campaign(test, known="known.yaml", replays=1), says="" if code else "1 known")
 
@@ -214,7 +363,8 @@ class Store(Project):
         (self.root / "known.yaml").write_text("- failure: exits/*")
         self.build("crashes-once")
         awaits_restart = 'until [ "$(grep -c "ordeal: starting" ../../n1/stderr.log)" = 2 ]; do sleep 0.1; done'
-        self.target(test={"driver": shell(UNTIL_STOP), "verifier": shell(f"timeout 9 sh -c '{awaits_restart}'")})
+        self.target(test={"driver": shell(UNTIL_STOP), **SILENT,
+                              "verifier": shell(f"timeout 9 sh -c '{awaits_restart}'")})
         test = self.scenario({"pause": {"nodes": "n1", "duration": "100ms"}}, exploratory=True)
         self.expect(0, *self.campaign(test, known="known.yaml", replays=1), says="1 known")
 

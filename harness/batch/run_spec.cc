@@ -30,7 +30,7 @@ RunLimits limits_of(const Test& test) {
       .timeout = plan.duration + plan.recovery_within + 2 * plan.check_time_limit + std::chrono::minutes(2),
       .uses_hosts = !plan.hosts.empty()};
   if (test.policy.is_schedule) return limits;  // it lies within the duration
-  limits.timeout += 3 * command_time_limit(test.target.target);
+  limits.timeout += 4 * command_time_limit(test.target.target);
   // Any step may also wait for the cluster, with a default timeout.
   for (const script::Step& step : test.script.steps) limits.timeout += explicit_time(step) + plan.recovery_within;
   return limits;

@@ -209,7 +209,7 @@ bool ClusterSession::start_nodes() {
   }
 }
 
-void ClusterSession::await_readiness() {
+bool ClusterSession::await_readiness() {
   using std::chrono::steady_clock;
   const auto within = std::chrono::ceil<std::chrono::milliseconds>(options_.plan.recovery_within);
   for (const nemesis::Node& node : cluster_.nodes()) cluster_.why_not_ready(node, within);
@@ -218,13 +218,16 @@ void ClusterSession::await_readiness() {
   const auto deadline =
       steady_clock::now() + (target_.leader ? within : 2 * settling);  // an inference may never succeed
   std::optional<nemesis::Node> leader;
+  bool saw_leader = false;
   for (auto since = steady_clock::now(); steady_clock::now() < deadline && !interrupted();) {
     const std::optional<nemesis::Node> previous =
         std::exchange(leader, observer().find_leader({}, /*newly_elected=*/false));
     if (!leader || leader != previous) since = steady_clock::now();
-    if (steady_clock::now() - since > settling) return;
+    saw_leader |= leader.has_value();
+    if (steady_clock::now() - since > settling) break;
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
+  return saw_leader;
 }
 
 void ClusterSession::restart_ended_nodes() {

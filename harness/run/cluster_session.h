@@ -73,7 +73,8 @@ class ClusterSession {
   // remains. Throws ClusterError if the cluster does not come up for another reason, unless the disk is to blame.
   [[nodiscard]] bool start();
   // Without sending an operation, waits until the nodes are ready and have a leader, or until the recovery bound.
-  void await_readiness();
+  // False: no leader was seen.
+  bool await_readiness();
   // Call it when all faults are healed. Also starts nodes again that ended by themselves.
   void restart_ended_nodes();
   void start_nodes_that_are_down();  // likewise, without marking the end of the faults

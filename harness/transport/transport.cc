@@ -12,6 +12,7 @@
 #include <charconv>
 #include <stdexcept>
 
+#include <atomic>
 #include "harness/transport/message_io.h"
 #include "harness/transport/tls.h"
 
@@ -24,6 +25,8 @@ using boost::system::error_code;
 using tcp = asio::ip::tcp;
 
 constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
+
+std::array<std::atomic<std::int64_t>, 1 << 16> connection_times;  // by local port
 
 std::optional<tcp::endpoint> parse_socket_address(const std::string& text) {
   std::size_t colon = text.rfind(':');
@@ -53,6 +56,10 @@ std::string name_of(const error_code& error) {
 
 bool is_socket_address(const std::string& text) {
   return parse_socket_address(text).has_value();
+}
+
+std::chrono::nanoseconds last_connected_from(std::uint16_t port) {
+  return std::chrono::nanoseconds(connection_times[port]);
 }
 
 struct Transport::State {
@@ -94,6 +101,9 @@ struct Transport::State {
     input.clear();
     const auto [not_connected] = co_await stream.async_connect(endpoint, as_result);
     error_code error = not_connected;
+    if (!error)
+      connection_times[stream.socket().local_endpoint(error).port()] =
+          std::chrono::system_clock::now().time_since_epoch().count();
     if (!error) stream.socket().set_option(tcp::no_delay(true), error);
     if (!error) stream.socket().non_blocking(true, error);
     if (!error && context) session.emplace(*context, endpoint.address().to_string());

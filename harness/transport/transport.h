@@ -24,6 +24,9 @@ class TlsContext;
 // Whether the text is an IP address with a port: "10.77.0.1:8100", "[::1]:8100".
 bool is_socket_address(const std::string& text);
 
+// When a Transport of this process last connected from this local port, since 1970; zero: never. Any thread.
+std::chrono::nanoseconds last_connected_from(std::uint16_t port);
+
 class Transport {
  public:
   using Failure = std::optional<HttpResult>;  // with `reach` and `transport_error`; nullopt: success

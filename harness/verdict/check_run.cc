@@ -145,7 +145,7 @@ class FinalCheck {
     if (plan_.seed) results.seed = *plan_.seed;
     if (const auto& test = input_.target.test; test && test->history && !cutoff_ && !stages_.setup_crashed)
       add_result(check_driver_history(*test->history, input_.folder, commands_, results,
-                                      options_from_now(plan_.check_time_limit), out_.history));
+                                      options_from_now(plan_.check_time_limit), out_.history, last_success_));
     out_.history.count_into(results);
     for (const Obligation& obligation : obligations_of(plan_, input_.target, stages_)) evaluate(obligation);
     results.coverage = coverage_of_run(coverage_.judged(), stages_.intent_or_default().checks_steps ? nullptr : &plan_,
@@ -289,10 +289,10 @@ class FinalCheck {
     violations_[check_name(CheckKind::assertions)] = failed_sdk_assertions(assertions, stages_.damaged);
     if (const auto result = check_sdk_assertions(assertions, stages_.damaged)) add_result(*result);
     add_sdk_coverage(assertions, out_.results.coverage);
-    if (input_.target.test && !stages_.setup_crashed) check_commands(assertions.checks > 0);
+    if (input_.target.test && !stages_.setup_crashed) check_commands(assertions.checks);
   }
 
-  void check_commands(bool has_assertions) {
+  void check_commands(std::uint64_t sdk_checks) {
     const TestSpec& test = *input_.target.test;
     const RunIntent intent = stages_.intent_or_default();
     violations_[check_name(CheckKind::commands)] = commands_.violations(test);
@@ -301,7 +301,8 @@ class FinalCheck {
          .faults = out_.history.faults(),
          // A failure that needs no fault shrinks to a scenario without any, which must pass after the fix.
          .needs_fault = !intent.checks_steps || !intent.fault_kinds.empty(),
-         .has_other_verification = has_assertions || test.history,
+         .sdk_checks = sdk_checks,
+         .last_success = last_success_,
          .was_cut_short = stages_.failed_early || !stages_.ended}));
     commands_.add_coverage(out_.results.coverage);
   }
@@ -408,6 +409,7 @@ class FinalCheck {
   GrowthCheck growth_{input_.target.growth};
   OutsideFiles outside_files_;
   CommandCheck commands_;
+  std::optional<std::chrono::nanoseconds> last_success_;  // in the drivers' history
   FailpointHits failpoint_hits_;
   Violations violations_;
   bool has_group_status_ = false;

@@ -95,9 +95,20 @@ CommandFailure failure_of_command(const CommandEvent& command, const TestSpec& t
 }
 
 // Each failed test of a test runner is a failure of its own, so that a known one hides no other.
-std::vector<CommandFailure> failures_of_command(const CommandEvent& command, const TestSpec& test) {
+std::vector<CommandFailure> failures_of_command(const CommandEvent& command, const TestSpec& test,
+                                                const std::optional<DriverEvidence>& evidence) {
   static const RE2 exception(R"(^\S+: ([\w.]*(?:Error|Exception))\b)");
   const CommandFailure whole = failure_of_command(command, test);
+  for (const std::string& absent :
+       evidence&& is_verifier(command.kind) ? evidence->absent : std::vector<std::string>()) {
+    const RE2 mention(RE2::QuoteMeta(absent) + R"(\b)");
+    if (whole.verdict >= Verdict::unavailable &&
+        std::ranges::any_of(command.last_lines, [&](auto& line) { return RE2::PartialMatch(line, mention); }))
+      return {{Verdict::unknown, whole.what, whole.cause,
+               fmt::format("it used {}, but that node was removed or corrupted; use $ORDEAL_ENDPOINTS, or list "
+                           "`membership` and `corrupt-file` in `unsupported.faults`",
+                           absent)}};
+  }
   if (command.failed_tests.empty() || command.kind == CommandKind::first) return {whole};
   std::vector<CommandFailure> failures;
   for (const std::string& failed : command.failed_tests) {
@@ -128,6 +139,7 @@ checker::CheckResult result_of_failure(const CommandEvent& command, CommandFailu
 }  // namespace
 
 void CommandCheck::observe(const checker::Event& event) {
+  if (auto evidence = drivers_of(event)) evidence_ = std::move(evidence);
   const std::optional<CommandEvent> command = command_of(event);
   if (!command) return;
   successes_[command->name] += command->has_succeeded() ? 1U : 0U;
@@ -149,7 +161,7 @@ std::vector<CommandCheck::Invocation> CommandCheck::drivers() const {
 checker::CheckResult CommandCheck::result(const Context& context) const {
   checker::CheckResult worst{{finding_without_failure(context)}};
   for (const auto& [number, one] : invocations_) {
-    for (const CommandFailure& failure : failures_of_command(one.last, context.test)) {
+    for (const CommandFailure& failure : failures_of_command(one.last, context.test, evidence_)) {
       if (failure.verdict > worst.finding.verdict) worst = result_of_failure(one.last, failure);
     }
   }
@@ -159,7 +171,7 @@ checker::CheckResult CommandCheck::result(const Context& context) const {
 std::vector<Violation> CommandCheck::violations(const TestSpec& test) const {
   std::vector<Violation> violations;
   for (const auto& [number, one] : invocations_) {
-    for (const CommandFailure& failure : failures_of_command(one.last, test)) {
+    for (const CommandFailure& failure : failures_of_command(one.last, test, evidence_)) {
       if (failure.verdict < Verdict::unavailable) continue;
       const checker::CheckResult result = result_of_failure(one.last, failure);
       violations.push_back(violation_in(result.finding, result.anomaly));
@@ -172,18 +184,29 @@ std::vector<Violation> CommandCheck::violations(const TestSpec& test) const {
   return violations;
 }
 
+// For a run of an earlier version, which did not wait for one, a verification at any time counts.
+bool CommandCheck::is_verified(const Context& context) const {
+  std::chrono::nanoseconds last_fault{-1};
+  for (const FaultSpan& fault : context.faults) {
+    if (fault.effect && evidence_) last_fault = std::max(last_fault, fault.healed.value_or(fault.injected));
+  }
+  const bool has_assertions = context.sdk_checks > evidence_.value_or(DriverEvidence()).setup_checks;
+  return std::ranges::any_of(invocations_, [&](const auto& entry) {
+    const auto& [command, began, ended] = entry.second;
+    const bool verifies = is_verifier(command.kind) || command.kind == CommandKind::anytime;
+    return (verifies && command.has_succeeded() && began > last_fault) ||
+           (ended > last_fault && (has_assertions || context.last_success > last_fault));
+  });
+}
+
 checker::Finding CommandCheck::finding_without_failure(const Context& context) const {
   const std::vector<Invocation> under_faults = drivers();
+  const DriverEvidence seen = evidence_.value_or(DriverEvidence());
   const auto overlapped = std::ranges::count_if(context.faults, [&](const FaultSpan& fault) {
-    return fault.effect && std::ranges::any_of(under_faults, [&](const Invocation& driver) {
-             return fault.injected < driver.ended && driver.began <= fault.healed.value_or(driver.ended);
-           });
+    const auto overlaps = [&](auto from, auto to) { return fault.injected < to && from <= fault.healed.value_or(to); };
+    return fault.effect && (!seen.saw_packets || overlaps(seen.first_traffic, seen.last_traffic)) &&
+           std::ranges::any_of(under_faults, [&](const Invocation& one) { return overlaps(one.began, one.ended); });
   });
-  const bool is_verified =
-      context.has_other_verification || std::ranges::any_of(invocations_, [](const auto& entry) {
-        const CommandEvent& command = entry.second.last;
-        return command.has_succeeded() && (is_verifier(command.kind) || command.kind == CommandKind::anytime);
-      });
   checker::Finding finding{check_name(checker::CheckKind::commands), Verdict::not_exercised};
   std::vector<std::string> succeeded, others;
   for (const auto& [name, times] : successes_)
@@ -192,17 +215,27 @@ checker::Finding CommandCheck::finding_without_failure(const Context& context) c
     finding.not_checked = {fmt::format("not run, or stopped before the end: {}", fmt::join(others, ", "))};
   if (context.was_cut_short) {
     finding.summary = "the run had already failed or was interrupted, so the commands did not finish";
+  } else if (seen.saw_packets && seen.first_traffic.count() == 0) {
+    finding.summary = fmt::format(
+        "no request of the drivers{} reached a node; send them to $ORDEAL_ENDPOINTS, or set `test.needs-traffic: "
+        "false` if they do not use the network",
+        seen.has_daemons ? ", or of the setup's background processes," : "");
   } else if (overlapped == 0 && context.needs_fault) {
     finding.summary =
-        "no driver overlapped an effective fault; use a plan with faults, and let the driver run until "
+        "no driver overlapped an effective fault with its requests; use a plan with faults, and let the driver run "
+        "until "
         "$ORDEAL_STOP_FILE exists or set `test.repeat`";
-  } else if (!is_verified) {
-    finding.summary = "nothing verified the outcome; add a verifier, a history or SDK assertions";
+  } else if (!is_verified(context)) {
+    finding.summary =
+        "nothing verified the outcome after the last fault; add a verifier, or let a driver with a history or SDK "
+        "assertions run until $ORDEAL_STOP_FILE exists";
   } else {
     finding.verdict = Verdict::valid;
     finding.summary = fmt::format("{} succeeded; the drivers overlapped {}", fmt::join(succeeded, ", "),
                                   counted(static_cast<std::uint64_t>(overlapped), "effective fault"));
   }
+  if (seen.quiet.count() > 0)
+    finding.summary += "; ANTITHESIS_STOP_FAULTS suspended the faults for " + duration_text(seen.quiet);
   return finding;
 }
 

@@ -3,7 +3,7 @@
 //   invalid         a command exited with a failure status, or failed an assertion of its language
 //   unavailable     a command crashed, or the setup failed
 //   unknown         a command could not start, hung, or was killed
-//   not exercised   no driver overlapped an effective fault, or nothing verified the outcome
+//   not exercised   no traffic of a driver overlapped an effective fault, or nothing was verified after the last one
 
 #pragma once
 
@@ -15,6 +15,7 @@
 #include "checker/pipeline/check.h"
 #include "harness/record/events/command_event.h"
 #include "harness/record/events/fault_spans.h"
+#include "harness/record/events/obligation_events.h"
 #include "harness/record/results/results.h"
 #include "harness/verdict/diagnosis/fingerprint.h"
 
@@ -32,7 +33,8 @@ class CommandCheck {
     const TestSpec& test;
     const std::vector<FaultSpan>& faults;
     bool needs_fault = true;
-    bool has_other_verification = false;  // a history or SDK assertions
+    std::uint64_t sdk_checks = 0;
+    std::optional<std::chrono::nanoseconds> last_success{};  // of an operation in the history
     bool was_cut_short = false;
   };
 
@@ -46,7 +48,9 @@ class CommandCheck {
 
  private:
   checker::Finding finding_without_failure(const Context& context) const;
+  bool is_verified(const Context& context) const;
 
+  std::optional<DriverEvidence> evidence_;
   std::map<std::string, std::uint64_t> successes_;  // of each declared command
   std::map<std::int64_t, Invocation> invocations_;
   std::chrono::nanoseconds monotonic_zero_{0};

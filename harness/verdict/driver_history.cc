@@ -25,6 +25,7 @@ constexpr const char* driver_history_check = "history";
 // Converts the timestamps of a driver to the time of the run. Only the reports depend on it.
 struct DriverClock {
   long double unit = 1, zero = 0;  // in nanoseconds
+  bool is_known = false;
 
   long double in_run(nanoseconds time) const { return unit * time.count() - zero; }
 };
@@ -34,7 +35,7 @@ std::optional<DriverClock> recognize_clock(nanoseconds first, nanoseconds last, 
                                            nanoseconds monotonic_zero) {
   for (const nanoseconds zero : {run.zero_unix, monotonic_zero}) {
     for (const long double unit : {1e0L, 1e3L, 1e6L, 1e9L}) {
-      const DriverClock clock{unit, static_cast<long double>(zero.count())};
+      const DriverClock clock{unit, static_cast<long double>(zero.count()), true};
       if (clock.in_run(first) >= 0 && clock.in_run(last) <= run.ended.count()) return clock;
     }
   }
@@ -109,7 +110,8 @@ void redact_sentences(checker::Finding& finding) {
 
 checker::CheckResult check_driver_history(const DriverHistorySpec& spec, const RunDirectory& run,
                                           const CommandCheck& commands, const Results& results,
-                                          const checker::LinearizableOptions& limits, HistoryDigest& digest) try {
+                                          const checker::LinearizableOptions& limits, HistoryDigest& digest,
+                                          std::optional<std::chrono::nanoseconds>& last_success) try {
   // Unlike the logs, this file is not redacted on disk, and a later `ordeal check` does not know the secrets yet.
   add_credentials(credentials_of_document(parse_document(read_file(run.target()), run.target())));
   const auto bytes = open_joined({run.path() / "nodes" / commands_directory / "data" / spec.path});
@@ -127,7 +129,8 @@ checker::CheckResult check_driver_history(const DriverHistorySpec& spec, const R
   }
   if (finding.verdict == Verdict::unknown) return result;  // after a limit, the rest of the history must stay unread
 
-  const auto place = [&, clock = clock_of_driver(*checked.history, commands, results, finding)](Event& event) {
+  const DriverClock clock = clock_of_driver(*checked.history, commands, results, finding);
+  const auto place = [&](Event& event) {
     event.time = nanoseconds(
         static_cast<std::int64_t>(std::clamp<long double>(clock.in_run(event.time), 0, results.ended.count())));
     event.error = redacted(event.error);
@@ -140,13 +143,22 @@ checker::CheckResult check_driver_history(const DriverHistorySpec& spec, const R
     std::ranges::for_each(witness->operations, place);
   }
   const std::unique_ptr<checker::ByteSink> operations = open_sink(run.operations());
+  bool has_written = false;
   checked.history->for_all([&](Event event) {
     if (event.process == checker::nemesis_process) return;
     place(event);
+    if (event.type == checker::EventType::ok) {
+      has_written |= !checker::only_observes(event.f) && event.f != "get";
+      last_success = std::max(last_success, std::optional(clock.is_known ? event.time : results.ended));
+    }
     digest.observe(event);
     operations->write(checker::write_json_line(event) + "\n");
   });
   operations->finish();
+  if (finding.verdict == Verdict::valid && !has_written) {
+    finding.verdict = Verdict::not_exercised;
+    finding.summary = "the history has no successful write; look at the errors in operations.jsonl";
+  }
   return result;
 } catch (const std::exception& error) {
   return {{checker::Finding{driver_history_check, Verdict::unknown,

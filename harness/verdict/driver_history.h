@@ -11,9 +11,11 @@
 namespace ordeal::harness {
 
 // Adds the operations to `digest`, and writes them to run.operations(). `results` must have the times of the run. A
-// history that is missing or malformed gives the verdict `unknown`.
+// history that is missing or malformed gives the verdict `unknown`. `last_success` is the latest time at which a
+// successful operation may have completed.
 checker::CheckResult check_driver_history(const DriverHistorySpec& spec, const RunDirectory& run,
                                           const CommandCheck& commands, const Results& results,
-                                          const checker::LinearizableOptions& limits, HistoryDigest& digest);
+                                          const checker::LinearizableOptions& limits, HistoryDigest& digest,
+                                          std::optional<std::chrono::nanoseconds>& last_success);
 
 }  // namespace ordeal::harness

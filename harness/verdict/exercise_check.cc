@@ -92,7 +92,9 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
   const auto effective = std::ranges::count_if(kinds, [](const auto& kind) { return kind.second.worked > 0; });
   std::vector<Shortfall> missing;
   if (effective == 0 && (!intent.fault_kinds.empty() || !plan_.nemesis.faults.empty()))
-    missing.push_back({"no fault took effect: let the run or its faults last longer, or run `ordeal doctor`"});
+    missing.push_back({kinds.empty()
+                           ? "no fault took effect, since none was injected: let the run last longer"
+                           : "no fault took effect: let the run or its faults last longer, or run `ordeal doctor`"});
   // Its kill has an effect in any case, but does not test durability.
   auto weakened = std::ranges::find(faults, true, &FaultSpan::missed_nodes);
   if (weakened == faults.end()) weakened = std::ranges::find(faults, true, &FaultSpan::missed_files);

@@ -89,6 +89,11 @@ Finding check_readiness(const Plan& plan, const RunStages& stages) {
                                  fmt::format("{} was not ready within {} after all faults were healed: {}", node.node,
                                              duration_text(plan.recovery_within), node.last_error)});
   }
+  if (stages.drivers && stages.drivers->lost_leader)
+    return excuse_slow_recovery(plan, stages,
+                                {name, Verdict::unavailable,
+                                 fmt::format("no leader was elected within {} after all faults were healed",
+                                             duration_text(plan.recovery_within))});
   return {name, Verdict::valid, "every node passed its readiness probe after healing"};
 }
 

@@ -60,6 +60,7 @@ void RunStages::observe(const Event& event) {
     if (*name == stage::interrupted && !interrupted) interrupted = event.time;
     excuse_signalled_nodes();
   }
+  if (auto evidence = drivers_of(event)) drivers = std::move(evidence);
   if (const auto strain = strain_of(event); strain && load_began && is_too_much(*strain)) {
     Overload& overload = load_ended ? overload_after_load : overload_under_load;
     ++overload.seconds;

@@ -51,6 +51,7 @@ class RunStages {
   std::optional<ReadBack> read_back;
   std::vector<MemberProgress> members;
   std::optional<FinalWrites> final_writes;
+  std::optional<DriverEvidence> drivers;
   std::set<std::string> failed_assertions;  // the places of those that were seen during the run
   std::vector<NodeExit> exits;
   std::optional<SeenViolation> seen_online;  // the first violation that the online check saw

@@ -5,6 +5,7 @@
 #include <csignal>
 #include <system_error>
 
+#include <thread>
 #include "harness/cluster/nodes/launch.h"
 #include "harness/cluster/nodes/process_table.h"
 #include "harness/record/events/crash_report.h"
@@ -16,6 +17,7 @@ namespace ordeal::harness {
 CommandProcess::CommandProcess(CommandSite& site, const TestCommand& command, int number, std::uint64_t seed)
     : site_(site), state_{command.name, command.kind, CommandEvent::State::started, number} {
   os::Command line = site.command_line(command, number, seed);
+  mark_ = line.environment[std::string(node_mark)] = fmt::format("{}/{}", line.directory, number);
   line.output = line.errors = output_.write_end.get();
   ::fcntl(output_.read_end.get(), F_SETFL, O_NONBLOCK);
   if (!simulator::guest::is_active) {  // the simulator reports the opened files itself
@@ -55,11 +57,10 @@ void CommandProcess::end(CommandEvent::State as) {
   constexpr int reads_of_largest_pipe = 16;
   if (!process_) return;
   state_.state = os::has_ended(process_->pid()) ? CommandEvent::State::exited : as;
-  const std::vector<pid_t> session = live_processes_of(process_->pid(), read_process_table());
-  ::kill(-process_->pid(), SIGKILL);
-  for (const pid_t process : session) ::kill(process, SIGKILL);
+  if (state_.state != CommandEvent::State::exited) ::kill(-process_->pid(), SIGKILL);
   state_.status = os::describe_status(process_->wait());
   process_.reset();
+  if (state_.state != CommandEvent::State::exited) kill_children();
   for (int reads = 0; reads < reads_of_largest_pipe && copy_output();) ++reads;
   if (!line_.empty()) site_.log(take_line());
   if (state_.has_succeeded()) return;
@@ -70,6 +71,23 @@ void CommandProcess::end(CommandEvent::State as) {
   // A long stack trace has pushed its cause out of the last lines.
   if (is_crash_exit(exit.status, exit.last_lines) && !is_crash_exit(exit.status, state_.last_lines))
     state_.last_lines = crash_report(exit).excerpt;
+}
+
+std::vector<pid_t> CommandProcess::children(const std::vector<os::TaskStat>& table) const {
+  std::vector<pid_t> all;
+  for (const pid_t orphan : daemons_of(mark_, table))
+    std::ranges::copy(live_processes_of(orphan, table), std::back_inserter(all));
+  return all;
+}
+
+// A child may fork while it is being killed.
+void CommandProcess::kill_children() {
+  for (int rounds = 0; rounds < 1000; ++rounds) {
+    const std::vector<pid_t> left = children(read_process_table());
+    if (left.empty()) return;
+    for (const pid_t child : left) ::kill(child, SIGKILL);
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
 }
 
 // False: there was none.

@@ -1,5 +1,5 @@
-// One invocation of a test command. Its memory is bounded whatever the command prints, and the processes of its session
-// end with it. One thread at a time.
+// One invocation of a test command, with the processes that it leaves running. Its memory is bounded whatever they
+// print. One thread at a time.
 
 #pragma once
 
@@ -11,6 +11,7 @@
 #include "harness/cluster/commands/failed_tests.h"
 #include "harness/record/events/command_event.h"
 #include "nemesis/inject/disk/call_listener.h"
+#include "os/procfs.h"
 
 namespace ordeal::harness {
 
@@ -21,7 +22,10 @@ class CommandProcess {
 
   const CommandEvent& state() const { return state_; }
   bool poll();                       // copies new output to the log, without blocking; false: the command has ended
-  void end(CommandEvent::State as);  // kills it, unless it has ended by itself
+  void end(CommandEvent::State as);  // kills it and its children, unless it has ended by itself
+  // They need this object for their output and their system calls.
+  std::vector<pid_t> children(const std::vector<os::TaskStat>& table) const;
+  void kill_children();
 
  private:
   bool copy_output();
@@ -29,6 +33,7 @@ class CommandProcess {
 
   CommandSite& site_;
   CommandEvent state_;
+  std::string mark_;  // as for a node's daemons
   os::Pipe output_;
   std::string line_;
   std::deque<std::string> last_lines_;

@@ -11,7 +11,9 @@ CommandSchedule::CommandSchedule(const std::vector<TestTemplate>& templates, std
       commands_(random_.one_of(templates)),
       setup_(choose([](CommandKind kind) { return kind == CommandKind::first; })),
       verifier_(choose(is_verifier)),
-      next_driver_(choose(is_driver)) {}
+      next_driver_(choose(is_driver)) {
+  if (!verifier_) verifier_ = choose([](CommandKind kind) { return kind == CommandKind::anytime; });
+}
 
 std::optional<TestCommand> CommandSchedule::choose(bool (*accepts)(CommandKind)) {
   TestTemplate candidates = commands_;

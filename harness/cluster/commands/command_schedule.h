@@ -23,7 +23,7 @@ class CommandSchedule {
   CommandSchedule(const std::vector<TestTemplate>& templates, std::size_t concurrency, std::uint64_t seed);
 
   const std::optional<TestCommand>& setup() const { return setup_; }
-  const std::optional<TestCommand>& verifier() const { return verifier_; }
+  const std::optional<TestCommand>& verifier() const { return verifier_; }  // without one, an `anytime` command
   std::vector<TestCommand> next_under_faults(const std::vector<CommandKind>& running);  // the commands to start now
 
  private:
@@ -32,8 +32,7 @@ class CommandSchedule {
   nemesis::Draw random_;
   const std::size_t concurrency_;
   const TestTemplate commands_;
-  const std::optional<TestCommand> setup_, verifier_;
-  std::optional<TestCommand> next_driver_;
+  std::optional<TestCommand> setup_, verifier_, next_driver_;
 };
 
 }  // namespace ordeal::harness

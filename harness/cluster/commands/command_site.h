@@ -2,6 +2,7 @@
 // of the harness, as its clients do. Only inside the sandbox; any thread.
 //
 //   nodes/test/data/                the scratch directory
+//   nodes/test/tmp/                 what they wrote to /tmp, once they have ended
 //   nodes/test/stdout.log           the output of all commands
 //   nodes/test/antithesis-7.jsonl   the assertions of the seventh invocation; scripts append to sdk.jsonl
 //   nodes/test/quiet/PID            a request of ANTITHESIS_STOP_FAULTS, which waits until this file is removed
@@ -22,10 +23,13 @@ namespace ordeal::harness {
 
 class CommandSite {
  public:
-  // The cluster must be set up. Throws ClusterError and std::system_error.
-  CommandSite(const TestSpec& test, const NodeProcesses& cluster);
+  // The cluster must be set up, and all three must outlive it. Throws ClusterError and std::system_error.
+  CommandSite(const TestSpec& test, const Target& target, NodeProcesses& cluster);
 
+  std::string make_tmp_private();                    // returns why the machine does not allow that; empty: it does
+  std::vector<nemesis::Node> present_nodes() const;  // the members, except those that have shut down on corrupted files
   os::Command command_line(const TestCommand& command, int number, std::uint64_t seed) const;
+  std::filesystem::path run_directory() const { return directory_.parent_path().parent_path(); }
   const SandboxNode& sandbox() const { return sandbox_; }
   void before_open(const nemesis::OpenedFile& file);
   void log(const std::string& lines);  // drops what exceeds 32 MiB
@@ -33,18 +37,21 @@ class CommandSite {
   // The caller grants a request by removing its file.
   std::map<std::filesystem::path, std::chrono::nanoseconds> quiet_requests() const;
   void ask_drivers_to_exit() const;
-  void redact_assertions() const;  // once all commands have ended
+  void save_files() const;  // once all commands have ended
 
  private:
-  void mount_image(const OwnImage& image, const NodeProcesses& cluster);
+  void mount_image(const OwnImage& image);
 
-  const NodeVariables variables_;
+  const TestSpec& test_;
+  const Target& target_;
+  NodeProcesses& cluster_;
+  const NodeVariables variables_ = cluster_.variables(cluster_.nodes().front());
   const std::filesystem::path scratch_ = substitute("${scratch}", variables_), directory_ = scratch_.parent_path();
   std::map<std::string, std::string> environment_;
   SandboxNode sandbox_{
       .name = std::string(commands_directory), .address = Network::harness_address(), .hosts = "/etc/hosts"};
   std::mutex mutex_;  // guards everything below
-  OpenedFiles opened_{directory_.parent_path().parent_path()};
+  OpenedFiles opened_{run_directory()};
   os::Descriptor log_;
   std::uint64_t logged_bytes_ = 0;
 };

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "harness/spec/script/reserved_keys.h"
+#include "harness/transport/transport.h"
 #include "nemesis/inject/network/ipv4_packet.h"
 #include "nemesis/inject/network/packet_tap.h"
 #include "nemesis/plan/links.h"
@@ -49,16 +50,20 @@ class LocalCapture final : public TrafficCapture {
       if (polled.front().revents != 0) return;
       for (std::size_t at = 0; at < listeners_.size(); ++at) {
         if (polled[at + 1].revents == 0) continue;
-        while (const auto packet = listeners_[at].tap->receive()) take(listeners_[at].node, packet->bytes);
+        while (const auto packet = listeners_[at].tap->receive()) take(listeners_[at].node, *packet);
       }
     }
   }
 
-  void take(const nemesis::Node& receiver, std::span<const std::uint8_t> packet) {
+  void take(const nemesis::Node& receiver, const nemesis::TappedPacket& tapped) {
+    const std::span<const std::uint8_t> packet = tapped.bytes;
     const auto view = nemesis::view_of(packet);
-    if (!view || !view->has_payload()) return;
-    const auto sender = senders_.find(view->source);
+    const auto sender = view ? senders_.find(view->source) : senders_.end();
     if (sender == senders_.end() || sender->second == receiver) return;
+    // The packet's time may be a little late, and ordeal notes its own connections only once they are established.
+    if (view->opens && sender->second == nemesis::clients_name)
+      opened_[view->source_port] = tapped.time - std::chrono::seconds(1);
+    if (!view->has_payload()) return;
     const auto data = packet.subspan(view->payload, view->end - view->payload);
     const bool entry = has_marked_key({reinterpret_cast<const char*>(data.data()), data.size()});
     // Beside TCP, datagrams are usually gossip, which shows nothing about replication.
@@ -69,12 +74,17 @@ class LocalCapture final : public TrafficCapture {
     LinkSeen& seen = traffic_[{sender->second, receiver}];
     seen.data = now;
     if (entry) seen.entry = now;
+    constexpr std::uint16_t dns_port = 53;
+    if (view->tcp ? last_connected_from(view->source_port) <= opened_[view->source_port]
+                  : view->source_port != dns_port)
+      seen.of_commands = now;
   }
 
   std::map<std::uint32_t, nemesis::Node> senders_;  // by their addresses
   std::function<std::chrono::nanoseconds()> clock_;
   std::vector<Listener> listeners_;
   const os::Descriptor wake_{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  std::map<std::uint16_t, std::chrono::nanoseconds> opened_;  // the last connection from each port of the clients
   bool peers_use_tcp_ = false;
   std::mutex mutex_;
   Traffic traffic_;  // guarded by mutex_

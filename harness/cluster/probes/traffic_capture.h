@@ -18,7 +18,8 @@ namespace ordeal::harness {
 // When data was last seen on a link, since the run started; zero: never.
 struct LinkSeen {
   std::chrono::nanoseconds data{};
-  std::chrono::nanoseconds entry{};  // data with a marked key
+  std::chrono::nanoseconds entry{};        // data with a marked key
+  std::chrono::nanoseconds of_commands{};  // data from the clients' address that ordeal has not sent itself
 };
 using Traffic = std::map<std::pair<nemesis::Node, nemesis::Node>, LinkSeen>;  // by sender and receiver
 

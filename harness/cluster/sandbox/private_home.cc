@@ -57,6 +57,7 @@ class CopyOnWriteMounts {
     const fs::file_status status = fs::status(path_through(lower), unreadable);
     if (unreadable) return false;
     fs::permissions(upper, status.permissions() | fs::perms::owner_all);
+    changes[at] = os::open_file(upper, O_PATH);
     const auto is_below = [&](const fs::path& point) { return point != at && is_at_or_below(point, at); };
     if (std::ranges::none_of(mount_points_, is_below)) {
       fs::create_directory(layer / "work");
@@ -70,6 +71,8 @@ class CopyOnWriteMounts {
     return true;
   }
 
+  std::map<fs::path, os::Descriptor> changes;
+
  private:
   // What can be neither copied nor covered stays shared. Errors are expected: other programs remove their entries.
   void add_entry(const fs::path& original, const fs::path& at) {
@@ -79,7 +82,8 @@ class CopyOnWriteMounts {
     if (fs::is_directory(status)) {
       if (fs::create_directory(at, ignored) && cover(original, at)) return;
     } else {
-      if (fs::file_size(original, ignored) <= max_copied_file_bytes && fs::copy_file(original, at, ignored)) return;
+      if (fs::file_size(original, ignored) <= max_copied_file_bytes && fs::copy_file(original, at, ignored))
+        return fs::last_write_time(at, fs::last_write_time(original, ignored), ignored);
       os::open_file(at, O_WRONLY | O_CREAT);
     }
     mount(original.c_str(), at.c_str(), nullptr, MS_BIND | MS_REC, nullptr);
@@ -89,14 +93,18 @@ class CopyOnWriteMounts {
   int layers_ = 0;
 };
 
+}  // namespace
+
 // Moves the calling thread into the new namespace.
-os::Descriptor build_private_home(const fs::path& run_directory) {
+void PrivateHome::build() {
+  const fs::path run_directory = fs::canonical(run_directory_);
   require_call(unshare(CLONE_NEWNS), "create a mount namespace");
   require_call(mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr), "make the mounts private");
   const os::Descriptor real_run_directory = os::open_file(run_directory, O_PATH);
   std::map<fs::path, os::Descriptor> originals;  // sorted, so that a directory comes before those within it
-  for (const char* name :
-       std::array<const char*, 5>{std::getenv("HOME"), std::getenv("TMPDIR"), "/tmp", "/var/tmp", "/dev/shm"}) {
+  std::vector<const char*> names{std::getenv("TMPDIR"), "/tmp", "/var/tmp"};
+  if (!is_only_temporary_) names.insert(names.end(), {std::getenv("HOME"), "/dev/shm"});
+  for (const char* name : names) {
     std::error_code missing;
     const fs::path path = fs::canonical(name == nullptr ? "" : name, missing);
     if (!fs::is_directory(path, missing) || ::access(path.c_str(), W_OK | X_OK) != 0) continue;
@@ -106,23 +114,38 @@ os::Descriptor build_private_home(const fs::path& run_directory) {
   mount_tmpfs(private_layers);
   CopyOnWriteMounts mounts;
   for (const auto& [path, original] : originals) {
-    const std::string action = fmt::format(
-        "mount an overlay on {} (it needs Linux 5.11 or later; to run without it, set `private-home: false`)",
-        path.native());
+    const std::string action =
+        fmt::format("mount an overlay on {} (it needs Linux 5.11 or later; to run without it, set `{}: false`)",
+                    path.native(), is_only_temporary_ ? "test.private-tmp" : "private-home");
     require_call(mounts.cover(path_through(original), path) ? 0 : -1, action);
   }
   require_call(
       mount(path_through(real_run_directory).c_str(), run_directory.c_str(), nullptr, MS_BIND | MS_REC, nullptr),
       "mount " + run_directory.native());
-  return os::open_file("/proc/thread-self/ns/mnt");
+  namespace_ = os::open_file("/proc/thread-self/ns/mnt");
+  changes_ = std::move(mounts.changes);
 }
 
-}  // namespace
+void PrivateHome::save_changes(const fs::path& directory) const {
+  for (const auto& [at, layer] : changes_) {
+    const fs::path root = path_through(layer);
+    std::error_code ignored;
+    for (fs::recursive_directory_iterator file(root, fs::directory_options::skip_permission_denied, ignored), end;
+         file != end; file.increment(ignored)) {
+      const fs::path seen = at / file->path().lexically_relative(root), copy = directory / seen.relative_path();
+      // A rebuilt directory also has copies of the machine's own files.
+      if (!fs::is_regular_file(file->symlink_status(ignored)) ||
+          file->last_write_time(ignored) == fs::last_write_time(seen, ignored))
+        continue;
+      fs::create_directories(copy.parent_path(), ignored);
+      fs::copy_file(*file, copy, ignored);
+    }
+  }
+}
 
 int PrivateHome::mount_namespace() {
   const std::lock_guard lock(mutex_);
-  if (!namespace_.is_open())  // in a thread that ends afterwards
-    namespace_ = std::async(std::launch::async, build_private_home, fs::canonical(run_directory_)).get();
+  if (!namespace_.is_open()) std::async(std::launch::async, &PrivateHome::build, this).get();  // in a thread that ends
   return namespace_.get();
 }
 

@@ -73,14 +73,27 @@ struct FinalWrites {
   bool is_loss = false;  // the writes were acknowledged, but no read returned them
 };
 
+// f "drivers": what the test commands did under faults, and what they found afterwards. Earlier versions record none.
+struct DriverEvidence {
+  bool saw_packets = false;                                    // false: the next two are unknown
+  std::chrono::nanoseconds first_traffic{0}, last_traffic{0};  // of their data to a node; zero: there was none
+  std::chrono::nanoseconds quiet{0};                           // for which they have suspended the faults
+  std::uint64_t setup_checks = 0;                              // SdkAssertions::checks before the first fault
+  bool has_daemons = false;                                    // the setup has left processes running
+  bool lost_leader = false;           // the probe found one before the faults, and none afterwards
+  std::vector<std::string> absent{};  // the addresses of nodes that are gone, and the directories of corrupted ones
+};
+
 inline constexpr const char* unhealed_event = "unhealed";  // its field "what" names what healing could not undo
 
 checker::Event to_event(const FinalWrites& writes);
+checker::Event to_event(const DriverEvidence& drivers);
 checker::Event to_event(const RunIntent& intent);
 checker::Event to_event(const ReadBack& reads);
 checker::Event to_event(const MemberProgress& member);
 
 std::optional<FinalWrites> final_writes_of(const checker::Event& event);
+std::optional<DriverEvidence> drivers_of(const checker::Event& event);
 std::optional<RunIntent> intent_of(const checker::Event& event);
 std::optional<ReadBack> read_back_of(const checker::Event& event);
 std::optional<MemberProgress> member_progress_of(const checker::Event& event);

@@ -30,6 +30,8 @@ BOOST_DESCRIBE_STRUCT(NodeRecovery, (), (node, attempts, last_error, excused, en
 BOOST_DESCRIBE_STRUCT(Strain, (), (wait, late, queued, sync))
 BOOST_DESCRIBE_STRUCT(RunIntent, (),
                       (fault_kinds, has_load, is_directed, checks_steps, min_operations, has_final_write))
+BOOST_DESCRIBE_STRUCT(DriverEvidence, (),
+                      (saw_packets, first_traffic, last_traffic, quiet, setup_checks, has_daemons, lost_leader, absent))
 BOOST_DESCRIBE_STRUCT(FinalWrites, (), (accepted, failure, excuse, not_checked, is_loss))
 BOOST_DESCRIBE_STRUCT(ReadBack, (),
                       (keys, read, read_at_every_node, failed, failure, is_loss, streams_behind, lost_keys))
@@ -147,6 +149,14 @@ Event to_event(const CommandEvent& command) {
 
 std::optional<CommandEvent> command_of(const Event& event) {
   return fields_of<CommandEvent>(event, "command");
+}
+
+Event to_event(const DriverEvidence& drivers) {
+  return harness_event("drivers", map_of(drivers));
+}
+
+std::optional<DriverEvidence> drivers_of(const Event& event) {
+  return fields_of<DriverEvidence>(event, "drivers");
 }
 
 std::optional<FinalWrites> final_writes_of(const Event& event) {

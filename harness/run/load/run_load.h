@@ -29,9 +29,9 @@ class RunLoad {
   virtual ~RunLoad() = default;
 
   virtual void prepare() = 0;
-  virtual void start() = 0;
-  virtual void end_steps() = 0;
-  virtual void end(bool steps_hold) = 0;
+  virtual void start() {}
+  virtual void end_steps() {}
+  virtual void end(bool /*steps_hold*/) {}
   // Waits until the cluster serves, as far as the run still needs that. These two return false if the run has failed.
   virtual bool recover(bool is_decided) = 0;
   virtual bool verify(bool has_failed) = 0;

@@ -85,8 +85,13 @@ void describe_test_section(Keys& keys, TestSpec& test) {
   if (test.image) test.image->spec.program = "sh";  // as with `docker exec`, the image needs no entrypoint
   keys.add("history", test.history, a_section<DriverHistorySpec>(describe_driver_history),
            "[History](../guides/own-tests.md#check-a-history) that the drivers write");
-  keys.add("within", test.within, a_duration(),
-           "Time allowed for the setup, for the drivers to exit after healing, and for the verifier");
+  keys.add(
+      "within", test.within, a_duration(),
+      "Time allowed for the setup, for the first request, for the drivers to exit after healing, and for the verifier");
+  keys.add("needs-traffic", test.needs_traffic, a_boolean(),
+           "Whether faults and a pass require that the commands send data to a node over IP");
+  keys.add("private-tmp", test.private_tmp, a_boolean(),
+           "Whether the commands' changes to `/tmp`, `/var/tmp` and `$TMPDIR` belong to one run");
 }
 
 }  // namespace

@@ -62,6 +62,7 @@ struct TestSpec {
   std::optional<OwnImage> image{};
   std::optional<DriverHistorySpec> history{};
   std::chrono::nanoseconds within = std::chrono::minutes(1);
+  bool needs_traffic = true, private_tmp = true;
   bool operator==(const TestSpec&) const = default;
 };
 
