@@ -217,8 +217,9 @@ Target with_knobs(Target target, const Plan& plan, const std::string& plan_file)
                                     target.name, choice, suggestion(choice, keys_of(known->second))));
     }
     const auto add_to = [&](std::vector<std::string>& command) {
-      command.insert(command.end(), words->second.begin(), words->second.end());
+      command.insert(command.end(), words->second.arguments.begin(), words->second.arguments.end());
     };
+    for (const auto& [name, value] : words->second.environment) target.environment[name] = value;
     add_to(target.command);
     if (target.upgrade && !target.upgrade->command.empty()) add_to(target.upgrade->command);
   }

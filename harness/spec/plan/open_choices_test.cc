@@ -27,7 +27,8 @@ Target target_with_knobs() {
   Target target;
   target.name = "full";
   target.command = {"full"};
-  target.knobs = {{"pace", {{"usual", {}}, {"fast", {"--tick=1ms"}}}}, {"size", {{"small", {"--size=1", "--thin"}}}}};
+  target.knobs = {{"pace", {{"usual", {}}, {"fast", {{"--tick=1ms"}}}}},
+                  {"size", {{"small", {{"--size=1", "--thin"}}}}}};
   return target;
 }
 
@@ -157,6 +158,16 @@ TEST(RequireAbilities, AnUpgradeNeedsAnotherVersion) {
             "the other version, such as upgrade: {extra-args: [--new]}");
   target.upgrade = OtherVersion{.binary = "newer"};
   fit_faults(faults, target);
+}
+
+TEST(WithKnobs, AChoiceCanOverrideTheEnvironment) {
+  Target target = target_with_knobs();
+  target.environment = {{"SIZE", "9"}, {"KEPT", "1"}};
+  target.knobs["size"]["small"].environment = {{"SIZE", "1"}};
+  Plan plan;
+  plan.knobs = {{"size", "small"}};
+  EXPECT_THAT(with_knobs(target, plan, "x.yaml").environment,
+              ElementsAre(testing::Pair("KEPT", "1"), testing::Pair("SIZE", "1")));
 }
 
 TEST(WithKnobs, BothVersionsOfATargetTakeTheChosenWords) {

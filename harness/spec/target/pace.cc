@@ -70,7 +70,8 @@ std::chrono::nanoseconds election_timeout(const Target& target, const std::map<s
   const auto chosen = knobs.find(knob);
   for (const auto& [choice, timeout] : target.election_timeouts) {
     if (choice.empty()) return timeout;
-    if (chosen == knobs.end() ? target.knobs.at(knob).at(choice).empty() : chosen->second == choice) return timeout;
+    if (chosen == knobs.end() ? target.knobs.at(knob).at(choice) == KnobChoice() : chosen->second == choice)
+      return timeout;
   }
   return 1s;
 }

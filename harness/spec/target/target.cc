@@ -130,6 +130,13 @@ std::vector<std::string> knob_words_of(const Setting& setting) {
   return words_of(setting, "[--snapshot=50]");
 }
 
+void describe_knob_choice(Keys& keys, KnobChoice& choice) {
+  if (const Given list = keys.add("extra-args", list_shape(a_string(), true), "Arguments to append to `command`"))
+    choice.arguments = knob_words_of(*list);
+  if (const Given map = keys.add("environment", map_shape(a_string()), "Additional environment variables"))
+    choice.environment = read_environment(*map);
+}
+
 Knobs knobs_of(const Setting& setting) {
   constexpr std::string_view cure =
       "specify the choices and the arguments that each one adds, such as often: [--snapshot=50]";
@@ -137,7 +144,10 @@ Knobs knobs_of(const Setting& setting) {
   for (const Entry& knob : entries_of(setting, cure)) {
     const Setting choices = setting_of(setting, knob);
     for (const Entry& choice : entries_of(choices, cure)) {
-      knobs[knob.key][choice.key] = knob_words_of(setting_of(choices, choice));
+      const Setting value = setting_of(choices, choice);
+      knobs[knob.key][choice.key] = value.node.kind == YamlNode::Kind::map
+                                        ? a_section<KnobChoice>(describe_knob_choice).read(value)
+                                        : KnobChoice{knob_words_of(value)};
     }
   }
   return knobs;
@@ -288,7 +298,7 @@ void describe_target(Keys& keys, Target& target) {
   describe_requests(keys, target);
   keys.add_section("upgrade", bound_to(describe_upgrade, target),
                    "[Alternate version](#upgrade) for the `upgrade` fault");
-  const Shape choices = map_shape(list_shape(a_string(), true));
+  const Shape choices = map_shape(list_shape(a_string(), true) | a_section<KnobChoice>(describe_knob_choice));
   if (const Given knobs = keys.add("knobs", map_shape(choices), "[Server settings](#knobs) that plans can vary"))
     target.knobs = knobs_of(*knobs);
   keys.add("elects-within", target.elects_within, a_duration(),

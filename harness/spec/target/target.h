@@ -58,7 +58,12 @@ struct MemberRequests {
 };
 
 // Settings that a plan may change: for each knob its choices, and the words that each choice adds to the command.
-using Knobs = std::map<std::string, std::map<std::string, std::vector<std::string>>>;
+struct KnobChoice {
+  std::vector<std::string> arguments{};
+  std::map<std::string, std::string> environment{};
+  bool operator==(const KnobChoice&) const = default;
+};
+using Knobs = std::map<std::string, std::map<std::string, KnobChoice>>;
 
 // The ports on which the nodes of a target listen at 127.0.0.1.
 struct Loopback {

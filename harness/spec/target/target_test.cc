@@ -55,8 +55,8 @@ TEST(Target, SaysEverythingThatItsFileSays) {
   expected.ready_within = std::chrono::minutes(1);
   expected.leader = LeaderProbe{probe_at("http://${ip}:80/status"), "leader", "${node}", "", "raft_term"};
   expected.endpoint = "${ip}:80";
-  expected.knobs = {{"pace", {{"usual", {}}, {"fast", {"--tick=1ms", "--of=${node}"}}}},
-                    {"size", {{"small", {"--size=1"}}}}};
+  expected.knobs = {{"pace", {{"usual", {}}, {"fast", {{"--tick=1ms", "--of=${node}"}}}}},
+                    {"size", {{"small", {.arguments = {"--size=1"}}}}}};
   expected.upgrade = OtherVersion{"full-2", {"${binary}", "--all=${members}"}, {"--new=${id}"}, {{"PACE", "2"}}};
   expected.peer_port = 2;  // taken from `member`
   expected.log_alarms = {"panic:", "fatal error"};
@@ -213,7 +213,8 @@ TEST(RaftdsFile, SetsNoOptionByAKnobAndForTheOtherVersionSinceRaftdRefusesOneTha
     const std::string option = word.substr(0, word.find('=')) + "=";
     for (const auto& [knob, choices] : raftd.knobs) {
       for (const auto& [choice, words] : choices) {
-        EXPECT_THAT(words, testing::Not(testing::Contains(testing::StartsWith(option)))) << knob << ": " << choice;
+        EXPECT_THAT(words.arguments, testing::Not(testing::Contains(testing::StartsWith(option))))
+            << knob << ": " << choice;
       }
     }
   }

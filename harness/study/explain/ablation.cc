@@ -71,7 +71,7 @@ class Ablation {
   void test_knob(const std::string& knob) {
     Script variant = script_;
     const auto choice = variant.settings.knobs.extract(knob);
-    if (!choice || knob == timing_knob || target_.knobs.at(knob).at(choice.mapped()).empty()) return;
+    if (!choice || knob == timing_knob || target_.knobs.at(knob).at(choice.mapped()) == KnobChoice()) return;
     test({Factor::knob, knob, fmt::format("the setting {}: {}", knob, choice.mapped())}, variant);
   }
 
