@@ -21,7 +21,7 @@ constexpr std::uint64_t large_value_bytes = 4 << 10, large_state_bytes = 32 << 2
 struct ScriptSurvey {
   std::set<std::string> traits{};  // each follows "runs with"
   int faults = 0;
-  bool is_disturbed = false;
+  bool is_disturbed = false, forces_snapshot = false;
   std::uint64_t written = 0;  // bytes
   script::Duration sleep{0};
 
@@ -61,6 +61,7 @@ struct ScriptSurvey {
   void add(const script::Bulk& bulk) {
     constexpr std::array kinds{"bulk writes", "delete requests", "bulk reads"};
     traits.insert(kinds.at(static_cast<std::size_t>(bulk.kind)));
+    forces_snapshot |= bulk.forces_snapshot;
     if (bulk.sessions) traits.insert("many sessions");
     if (bulk.kind == script::Bulk::Kind::write) add_writes(bulk.count, bulk.bytes);
   }
@@ -115,7 +116,8 @@ RunProfile profile_of(const script::Script& script, const std::string& plan, con
       .is_long = length >= long_run,
       .is_heavy = length < long_run && survey.written >= large_state_bytes,
       .length = pace_of(target, settings.knobs).stretch(length),
-      .suits_simulation = survey.written < large_state_bytes && settings.hosts.empty() && !measures_resources};
+      .suits_simulation = survey.written < large_state_bytes && settings.hosts.empty() && !measures_resources &&
+                          !(survey.forces_snapshot && snapshot_lag(target) > most_simulated_writes)};
   for (const std::string& trait : survey.traits) profile.features.push_back({"with " + trait});
   return profile;
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <memory>
 #include <stdexcept>
@@ -10,6 +11,7 @@
 
 #include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/directory/test_files.h"
+#include "harness/record/logs/log_tail.h"
 #include "harness/run/cluster_session.h"
 #include "harness/run/load/load.h"
 #include "harness/run/run_life.h"
@@ -34,6 +36,11 @@ workloads::WorkloadSpec calibration_workload(const Target& target) {
   return workload;
 }
 
+bool measures_snapshot_lag(const Target& target, const Plan& plan) {
+  return target.activities.contains(snapshot_install_activity) && plan.nodes >= 3 && plan.hosts.empty() &&
+         Capabilities(target).can({nemesis::KillSpec{}});
+}
+
 class Measurement {
  public:
   explicit Measurement(const SessionOptions& options) : plan_(options.plan), session_(options) {}
@@ -48,6 +55,7 @@ class Measurement {
     result.startup = startup;  // only now, since a cluster that never serves has not started
     warn_about_empty_data();
     result.failover = measure_failover(Pace{.max_rate = result.rate}.request_timeout(50ms));
+    if (measures_snapshot_lag(session_.target(), plan_)) result.snapshot_lag = measure_snapshot_lag(result.rate);
   }
 
   // False: the cluster never came up, which every run will report.
@@ -84,10 +92,10 @@ class Measurement {
     std::this_thread::sleep_for(5ms);
   }
 
-  // Returns how long the first write took to succeed.
-  Duration await_write(const Writers& writers, const std::string& when) {
-    const Duration began = now(), limit = session_.target().elects_within;
-    for (; writers.load.counts().written == 0; sleep()) {
+  // Returns how long it took until so many writes had succeeded.
+  Duration await_write(const Writers& writers, const std::string& when, std::uint64_t count = 1) {
+    const Duration began = now(), limit = session_.target().elects_within + 20ms * (count - 1);
+    for (; writers.load.counts().written < count; sleep()) {
       if (since(began) > limit)
         throw std::runtime_error(fmt::format("no write succeeded within {} {}", duration_text(limit), when));
     }
@@ -144,6 +152,45 @@ class Measurement {
     return longest;
   }
 
+  // 64, 96, 128, 192 and so on. It cannot go back, because a leader may keep its log for a while after it has sent a
+  // snapshot. 0: no affordable number was enough.
+  std::uint64_t measure_snapshot_lag(double rate) {
+    const auto most = static_cast<std::uint64_t>(std::clamp(10 * rate, 1024.0, 16'384.0));
+    for (std::uint64_t writes = 64; writes <= most; writes += std::bit_floor(writes) / 2) {
+      if (needs_snapshot_after(writes)) return writes + 128;  // it also depends on when the last snapshot was taken
+    }
+    os::log_warning(
+        "a node that missed about {} writes logged no snapshot-install; make snapshots more frequent with the knob "
+        "`snapshots: often`",
+        most);
+    return 0;
+  }
+
+  bool needs_snapshot_after(std::uint64_t writes) {
+    const std::unique_ptr<nemesis::Injector> injector = session_.make_injector();
+    const std::vector<nemesis::Node> members = session_.cluster().members();
+    const nemesis::Node absent = session_.observer().find_leader({}, /*newly_elected=*/false) == members.back()
+                                     ? members.front()
+                                     : members.back();
+    std::vector<Endpoint> others = session_.endpoints();
+    std::erase_if(others, [&](const Endpoint& one) { return one.node == absent; });
+    injector->inject(++fault_id_, nemesis::Kill{}, {.nodes = {absent}});
+    await_write({*this, others, 32, 3s}, "of killing " + absent, writes);
+    injector->heal(fault_id_);
+    session_.cluster().why_not_ready(absent,
+                                     std::chrono::ceil<std::chrono::milliseconds>(session_.target().ready_within));
+    if (has_duty(session_.target(), absent, &Role::serves))
+      await_write({*this, {{absent, session_.cluster().endpoint(absent)}}, 1, 1s}, "of restarting " + absent);
+    const auto has_installed = [&](const std::filesystem::path& log) {
+      return LogTail(log, present_life(log)).wrote(session_.target().activities.at(snapshot_install_activity));
+    };
+    // The write may have been forwarded to the leader.
+    for (const Duration began = now(); since(began) < 200ms; sleep()) {
+      if (std::ranges::any_of(session_.cluster().outputs(absent), has_installed)) return true;
+    }
+    return false;
+  }
+
   // Only the user knows whether that is the design or a bug.
   void warn_about_empty_data() {
     std::error_code ignored;
@@ -177,6 +224,9 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
   plan.checks = {"log-alarms", "status"};  // all writers send the same values
   plan.clients = calibration_clients;
   plan.duration = 5s;  // for a replay
+  if (measures_snapshot_lag(file.target, plan) && file.target.knobs.contains("snapshots") &&
+      file.target.knobs.at("snapshots").contains("often"))
+    plan.knobs["snapshots"] = "often";
   const NodeSetup setup = setup_for({.settings = plan}, slow.target, binary);
   const Target target = with_setup(slow.target, plan, setup);
   const SandboxNetwork network = hosts.empty() ? network_for(target, binary) : SandboxNetwork::of_machine;

@@ -5,6 +5,8 @@
 // another one. One of them is the leader, so the longest wait is the failover time, and no probe is needed:
 //
 //   pause n1: 4 ms    pause n2: 6.8 s    pause n3: 5 ms          failover: 6.8 s
+//
+// Finally, one node misses more and more writes, until it logs that it installs a snapshot.
 
 #pragma once
 

@@ -150,6 +150,7 @@ class FinalCheck {
     for (const Obligation& obligation : obligations_of(plan_, input_.target, stages_)) evaluate(obligation);
     results.coverage = coverage_of_run(coverage_.judged(), stages_.intent_or_default().checks_steps ? nullptr : &plan_,
                                        input_.target, results.load_ended - results.load_began);
+    add_activity_coverage(input_.target, input_.folder.path(), results.coverage);
     add_failpoint_coverage(failpoint_hits_, results.coverage);
     check_assertions();
     check_raft();

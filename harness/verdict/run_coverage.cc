@@ -10,6 +10,8 @@
 #include <string>
 #include <variant>
 
+#include "harness/record/logs/log_marks.h"
+#include "harness/record/logs/log_tail.h"
 #include "harness/text/quantities.h"
 #include "nemesis/inject/control.h"
 
@@ -75,6 +77,19 @@ RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan,
   const double minutes = std::chrono::duration<double, std::ratio<60>>(load).count();
   if (minutes > 0) run.a_minute = static_cast<std::uint64_t>(std::llround(static_cast<double>(times) / minutes));
   return run;
+}
+
+void add_activity_coverage(const Target& target, const std::filesystem::path& run, RunCoverage& coverage) {
+  for (const auto& [activity, text] : target.activities) {
+    const std::string name = std::string(activity_point_prefix) + activity;
+    CoveragePoint& point = coverage.situations.emplace_back(CoveragePoint{.name = name, .meaning = name});
+    std::error_code no_nodes;
+    for (const std::filesystem::path& node : std::filesystem::directory_iterator(run / "nodes", no_nodes)) {
+      for (const char* file : {standard_output, standard_error})
+        point.times += static_cast<std::uint64_t>(LogTail(node / file).count(text));
+    }
+    if (point.times == 0) point.why_never = "no node logged it";
+  }
 }
 
 void count_failpoint_hits(const checker::Event& event, FailpointHits& hits) {

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <map>
 
+#include <filesystem>
 #include "checker/coverage/coverage.h"
 #include "harness/record/results/results.h"
 #include "harness/spec/plan/plan.h"
@@ -19,5 +20,9 @@ RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan,
 using FailpointHits = std::map<std::string, std::uint64_t>;  // of each failpoint that an action has enabled
 void count_failpoint_hits(const checker::Event& event, FailpointHits& hits);
 void add_failpoint_coverage(const FailpointHits& hits, RunCoverage& coverage);
+
+inline constexpr std::string_view activity_point_prefix = "activity: ";
+// Counts the target's `activities` in the nodes' logs.
+void add_activity_coverage(const Target& target, const std::filesystem::path& run, RunCoverage& coverage);
 
 }  // namespace ordeal::harness

@@ -35,7 +35,7 @@ Calibration Calibrator::find_or_measure(const TargetFile& file, const fs::path& 
   const fs::path stored = cache / (key + ".yaml");
   if (!fs::exists(stored)) {
     if (!may_measure || interrupted()) return {};
-    os::log_info("calibrating {}: measuring startup time, write rate and failover time", file.target.name);
+    os::log_info("calibrating {}: measuring how fast it starts, writes and recovers", file.target.name);
     const fs::path directory = fs::absolute(options_.scratch.empty() ? cache : options_.scratch) /
                                fmt::format("{}-{}-{}", key, time_stamp(), ::getpid());
     const Calibration measured = measure_target(file, binary, hosts, directory);

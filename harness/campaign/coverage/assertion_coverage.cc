@@ -7,6 +7,7 @@
 #include "harness/report/table.h"
 #include "harness/text/quantities.h"
 #include "harness/verdict/command_check.h"
+#include "harness/verdict/run_coverage.h"
 #include "harness/verdict/sdk_finding.h"
 #include "nemesis/inject/control.h"
 
@@ -19,6 +20,7 @@ struct DeclaredPoints {
 };
 constexpr DeclaredPoints declared_points[]{
     {sdk_point_prefix, "Antithesis SDK", "coverage point", "reached", "assertion", "never satisfied"},
+    {activity_point_prefix, "Activities", "kind", "seen", "activity", "never seen"},
     {command_point_prefix, "Test commands", "command", "succeeded", "command", "never succeeded"},
     {nemesis::failpoint_prefix, "Failpoints", "enabled point", "hit", "failpoint", "never hit"}};
 

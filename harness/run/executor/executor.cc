@@ -268,8 +268,10 @@ Observation Executor::observe(const script::Progress& progress) {
 
 Observation Executor::observe(const script::LogLine& line) const {
   for (const std::filesystem::path& log : environment_.cluster.outputs(node(line.node))) {
-    if (LogTail(log, present_life(log)).wrote(line.text)) return {.holds = true};
+    if (LogTail(log, present_life(log)).wrote(line.is_activity ? target_.activities.at(line.text) : line.text))
+      return {.holds = true};
   }
+  if (line.is_activity) return {.holds = false, .seen = fmt::format("{} has logged no {}", node(line.node), line.text)};
   return {.holds = false, .seen = "the line is not in the node's log"};
 }
 

@@ -110,7 +110,8 @@ StepOutcome outcome_of_assertion(const Observation& observed, const script::Asse
 StepOutcome outcome_of_wait(const Observation& observed, const script::Await& await, std::chrono::nanoseconds within) {
   if (observed.holds.value_or(false)) return passed(observed.seen);
   if (!observed.lacking.empty()) return {StepEnd::missed, observed.lacking};
-  return {await.may_not_happen ? StepEnd::missed : StepEnd::timed_out,
+  const auto* line = std::get_if<script::LogLine>(&await.what);
+  return {await.may_not_happen || (line != nullptr && line->is_activity) ? StepEnd::missed : StepEnd::timed_out,
           fmt::format("{}{}", within == std::chrono::nanoseconds::max() ? "" : "after " + duration_text(within) + ", ",
                       observed.silent.empty() ? observed.seen : observed.silent)};
 }

@@ -122,7 +122,7 @@ struct ExpectationWords {
                        follows_node ? node(progress.subject) : request(progress.subject));
   }
   std::string operator()(const script::LogLine& line) const {
-    return fmt::format("{} to log \"{}\"", node(line.node), line.text);
+    return fmt::format("{} to log {}\"{}\"", node(line.node), line.is_activity ? "the activity " : "", line.text);
   }
   std::string operator()(const script::SameMembers& among) const {
     return nodes(among.nodes) + " to list the same members";

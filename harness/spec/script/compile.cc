@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include <cmath>
 #include "harness/spec/plan/consistency_section.h"
 #include "harness/spec/script/fit.h"
 #include "harness/spec/script/inference.h"
@@ -142,6 +143,14 @@ void adapt_keys(Script& script, const Target& target) {
   }
 }
 
+void raise_to_snapshot_lag(Bulk& bulk, const Target& target) {
+  if (!bulk.forces_snapshot || bulk.count >= snapshot_lag(target)) return;
+  bulk.count = snapshot_lag(target);
+  bulk.concurrency = std::max<std::uint64_t>(bulk.concurrency, 64);
+  const double rate = std::max(target.calibration.value().rate, 10.0);
+  bulk.within = std::max<Duration>(bulk.within, 5s + 1s * std::llround(4 * static_cast<double>(bulk.count) / rate));
+}
+
 void adapt(Script& script, const Target& target) {
   Plan& settings = script.settings;
   settings.target = target.name;
@@ -153,6 +162,7 @@ void adapt(Script& script, const Target& target) {
   settings.availability_within = std::max(settings.availability_within, target.elects_within);
   settings.recovery_within = std::max(settings.recovery_within, target.elects_within);
   for (Step& step : script.steps) {
+    if (auto* bulk = std::get_if<Bulk>(&step.action)) raise_to_snapshot_lag(*bulk, target);
     const auto* sleep = awaited<Elapsed>(step);
     if (sleep == nullptr) continue;
     step.action = Await{Elapsed{sleep->duration + sleep->election_timeouts * election_timeout(script, target)}};
@@ -228,6 +238,8 @@ Duration election_timeout(const Script& script, const Target& target) {
 }
 
 std::string why_skipped(const Step& step, const Target& target) {
+  if (const auto* line = awaited<LogLine>(step); line && line->is_activity && !target.activities.contains(line->text))
+    return "whether it happened is unknown, because the target file defines no activities." + line->text;
   Mentioned mentioned;
   if (const auto* assertion = std::get_if<Assert>(&step.action)) mentioned = mentioned_in(assertion->conditions);
   if (const auto* let = std::get_if<Let>(&step.action)) {

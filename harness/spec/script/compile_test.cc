@@ -41,6 +41,17 @@ TEST(Compile, SkipsAWaitForAnEntryThatOnlyEncryptedPacketsCouldShow) {
   EXPECT_THAT(compile(scenario, target).unsupported, ElementsAre(HasSubstr("status.last_log_index")));
 }
 
+TEST(Compile, RaisesABulkStepToTheSnapshotLagOnlyOnRequest) {
+  Target target = load_target("raftd", ORDEAL_CONFIGS);
+  target.calibration.value().snapshot_lag = 5000;
+  for (const auto& [keys, count] : {std::pair("writes: 9", 9U),
+                                    {"writes: 9, force-snapshot: yes", 5000U},
+                                    {"writes: 9000, force-snapshot: yes", 9000U}}) {
+    const Script script = compile(scenario_with(std::string("  - bulk: {at: L, ") + keys + "}"), target).script;
+    EXPECT_EQ(std::get<Bulk>(script.steps.back().action).count, count) << keys;
+  }
+}
+
 TEST(Compile, AdaptsStepsAndKnobsToTheTarget) {
   const struct {
     std::string steps, on_raftd, on_etcd;

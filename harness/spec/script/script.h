@@ -86,6 +86,7 @@ struct Conditions {
 };
 struct LogLine {  // in the node's output since its last start
   std::string node, text;
+  bool is_activity = false;  // `text` is its name in the target file
   bool operator==(const LogLine&) const = default;
 };
 struct SameMembers {
@@ -189,6 +190,7 @@ struct Bulk {
   Duration timeout = std::chrono::seconds(2);  // of one request
   Duration within = std::chrono::seconds(10);  // no request starts later
   bool waits = true;                           // false: the script continues meanwhile
+  bool forces_snapshot = false;                // compile() raises the count to what the target needs for that
   bool operator==(const Bulk&) const = default;
 };
 

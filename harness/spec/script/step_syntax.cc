@@ -75,8 +75,12 @@ void describe_awaited_state(Keys& keys, Alternatives& forms, Await& await) {
   keys.add("not", leader.except, a_name_list(), "Nodes that do not count as the leader", {.applies = is_leader});
   if (is_leader) await.what = leader;
   auto [line, is_line] = awaited_or_new<LogLine>(await);
-  is_line =
-      forms.add("line", is_line, line.text, a_string(), "Wait until a node has logged this text since its last start");
+  const bool names_text = forms.add("line", is_line && !line.is_activity, line.text, a_string(),
+                                    "Wait until a node has logged this text since its last start");
+  line.is_activity =
+      forms.add("activity", line.is_activity, line.text, a_string(),
+                "Like `line`, for one of the target's [`activities`](target.md#activities); a timeout is inconclusive");
+  is_line = names_text || line.is_activity;
   keys.add("in", line.node, a_string(), "Node whose log to search", {.applies = is_line, .needed = true});
   if (is_line) await.what = line;
   auto [members, is_members] = awaited_or_new<SameMembers>(await);
@@ -128,7 +132,8 @@ void describe_await(Keys& keys, Await& await) {
   describe_events(keys, trigger, std::nullopt, is_trigger);
   describe_awaited_progress(keys, forms, await);
   constexpr std::string_view hint =
-      "specify a condition, or use leader, elected, needs, line, same-members, logged, committed, applied, caught-up, "
+      "specify a condition, or use leader, elected, needs, line, activity, same-members, logged, committed, applied, "
+      "caught-up, "
       "clients, injected or when";
   keys.add("that", conditions.all, a_condition_list(), "Wait until these [conditions](#conditions) are true together",
            {.applies = forms.chosen.empty(), .hint = hint, .needed = true, .shorthand = true});
@@ -288,6 +293,9 @@ struct StepKeys {
              "Requests in flight, each on its own connection; at most a quarter of the hard limit on open files");
     keys.add("sessions", bulk.sessions, a_yes_or_no(),
              "Open a new session for each write or delete, if the client has sessions");
+    keys.add("force-snapshot", bulk.forces_snapshot, a_yes_or_no(),
+             "Raise the number, `concurrency` and `within` until a node that misses the step needs a snapshot, "
+             "according to the [calibration](target.md#calibration)");
     keys.add("timeout", bulk.timeout, a_duration(), "Timeout of one request");
     keys.add("within", bulk.within, a_duration(), "No request starts after this time");
     keys.add("wait", bulk.waits, a_yes_or_no(),

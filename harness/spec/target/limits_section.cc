@@ -24,6 +24,9 @@ void describe_calibration(Keys& keys, Calibration& calibration) {
   keys.add("rate", calibration.rate, a_number(), "Successful writes per second from ten clients",
            {.by_default = "unknown", .hidden = calibration.rate <= 0});
   keys.reject_key_if(calibration.rate < 1, "the rate is out of range; use at least 1 write per second");
+  keys.add("snapshot-lag", calibration.snapshot_lag, an_integer(1, 1'000'000),
+           "Writes that a node must miss to need a snapshot",
+           {.by_default = "unknown", .hidden = calibration.snapshot_lag == 0});
 }
 
 Calibration calibration_of(const Setting& setting) {

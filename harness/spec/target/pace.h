@@ -20,6 +20,9 @@ namespace ordeal::harness {
 
 inline constexpr int calibration_clients = 10;  // Calibration::rate is what this many clients achieve together
 
+inline constexpr std::uint64_t most_simulated_writes =
+    2000;  // in one step; more are several times cheaper in real time
+
 struct Pace {
   using Duration = std::chrono::nanoseconds;
 
@@ -42,6 +45,11 @@ Pace pace_of(const Target& target, const std::map<std::string, std::string>& kno
 
 // With these choices of knobs. One second if it is neither declared nor measured.
 std::chrono::nanoseconds election_timeout(const Target& target, const std::map<std::string, std::string>& knobs);
+
+// Calibration::snapshot_lag; 0 without a calibration.
+inline std::uint64_t snapshot_lag(const Target& target) {
+  return target.calibration.value_or(Calibration()).snapshot_lag;
+}
 
 // How long clients may have to wait after a fault.
 std::chrono::nanoseconds recovery_bound(const Calibration& calibration);

@@ -107,11 +107,15 @@ struct NodeProgram {
   bool operator==(const NodeProgram&) const = default;
 };
 
+inline constexpr const char *snapshot_save_activity = "snapshot-save", *snapshot_install_activity = "snapshot-install";
+
 // How fast a build is, as measured or declared. A zero is unknown, and scales nothing (pace.h).
 struct Calibration {
   std::chrono::nanoseconds startup{0};   // from the start of the first node until the cluster is set up
   std::chrono::nanoseconds failover{0};  // from the leader's failure to the next successful write
   double rate = 0;                       // successful writes per second
+  // Writes that a node must miss to need a snapshot, with the knob `snapshots: often` if there is one; 0: unknown.
+  std::uint64_t snapshot_lag = 0;
   bool operator==(const Calibration&) const = default;
 };
 
@@ -199,6 +203,7 @@ struct Target {
   std::optional<GroupsSpec> groups{};
   std::string group{};  // the name of the group under test; empty: there are no roles, or the seed chooses it
   std::map<std::string, ActionSpec> actions{};
+  std::map<std::string, std::string> activities{};  // by name, a text that a node logs whenever it performs one
   std::optional<TestSpec> test{};
   bool operator==(const Target&) const = default;
 };

@@ -174,7 +174,7 @@ std::string plain_state(const script::Conditions& conditions) {
   return name_list(texts);
 }
 std::string plain_state(const script::LogLine& line) {
-  return fmt::format("{} logs \"{}\"", line.node, line.text);
+  return fmt::format("{} logs {}\"{}\"", line.node, line.is_activity ? "the activity " : "", line.text);
 }
 std::string plain_state(const script::SameMembers& members) {
   return name_list(members.nodes) + " report the same members";

@@ -91,7 +91,9 @@ std::uint64_t Generator::write_batch(std::uint64_t min_entries) {
   script::Bulk large{.at = leader_, .count = 0}, small = batch(/*is_large=*/false);
   if (may_write_large() && (min_entries == 1 ? !one_in(4) : one_in(4))) add(large = batch(/*is_large=*/true));
   small.count = std::max(small.count, min_entries);
+  small.forces_snapshot = min_entries > 1 && snapshot_lag(target_) > 0;
   add(small);
+  small.forces_snapshot = false;
   // Deletes repeat the value nil, with which the checks of weaker consistency models may reach no verdict.
   if (can_delete(target_) && !allows_stale_reads(target_, "linearizable") && one_in(3)) {
     script::Bulk deletes = small;

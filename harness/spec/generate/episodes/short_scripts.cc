@@ -98,6 +98,8 @@ std::vector<SweptScript> short_scripts(std::uint64_t seed, const Capabilities& c
     const bool can_fail = profile.settings.nodes >= 3;
     if (!can_fail && state == behind && (activity == replication || activity == snapshot_save)) state = level;
     if (std::ranges::count(supported, activity) == 0 || (!can_fail && state != level)) continue;
+    // Each of a sweep's hundreds of runs would have to repeat those writes.
+    if (activity == snapshot_transfer && snapshot_lag(capabilities.target) > most_simulated_writes) continue;
     if (activity == membership_change && profile.settings.spares == 0) continue;
     all.push_back(Generator(profile, capabilities, random).generate_short(state));
   }
