@@ -11,6 +11,9 @@
 // A node need not keep all changes. It answers "compacted" if it no longer has those that are asked for, but other
 // nodes may have them. After several such answers in a row the stream begins anew at the newest revision that is known.
 // So does a stream that cannot get past a backlog of large values which a script has written to other keys.
+//
+// A server serves a watch that is behind, or ahead, by other code than one that is up to date. So some watches may
+// leave the streams, and begin a little earlier, at the oldest revision that was not compacted, or far in the future.
 
 #include "workloads/watch.h"
 
@@ -39,8 +42,10 @@ constexpr int most_refusals = 10;  // until a stream begins anew
 // The revision of the last change in `reported`, or `nothing` if there is none.
 std::int64_t last_revision(const Value& reported, std::int64_t nothing) {
   const List* changes = reported.get_if<List>();
-  if (changes == nullptr || changes->empty()) return nothing;
-  return *changes->back().get_if<List>()->front().get_if<std::int64_t>();
+  if (changes == nullptr) return nothing;
+  const auto last =
+      std::find_if(changes->rbegin(), changes->rend(), [](const Value& one) { return one.get_if<List>()->size() > 1; });
+  return last == changes->rend() ? nothing : *last->get_if<List>()->front().get_if<std::int64_t>();
 }
 
 class WatchGenerator : public Generator {
@@ -56,11 +61,13 @@ class WatchGenerator : public Generator {
     const auto idle = std::ranges::find_if(
         streams_, [&](const Stream& stream) { return !stream.is_followed && (!catches_up || stream.at < goal_); });
     if (needs_goal_ || idle == streams_.end() || below(engine_, 2) == 0) return draw_change();
+    if (!catches_up && is_among(spec_.other_revisions)) return with_options(watch_elsewhere());
     idle->is_followed = true;
     followed_[process] = static_cast<std::size_t>(idle - streams_.begin());
     const bool is_long = (catches_up ? ++idle->attempts % long_one_in : below(engine_, long_one_in)) == 0;
-    if (is_long && !catches_up && below(engine_, long_one_in) == 0) return watch_for(idle->at, longest_while);
-    return watch_for(idle->at, is_long ? long_while : short_while);
+    if (is_long && !catches_up && below(engine_, long_one_in) == 0)
+      return with_options(watch_for(idle->at, longest_while));
+    return with_options(watch_for(idle->at, is_long ? long_while : short_while));
   }
 
   void begin_catch_up() override {
@@ -80,6 +87,7 @@ class WatchGenerator : public Generator {
       if (std::exchange(needs_goal_, false)) goal_ = newest_;
       return;
     }
+    if (completion.error == "compacted") oldest_ = completion.value.field_or<std::int64_t>("from");
     const auto followed = followed_.find(completion.process);
     if (followed == followed_.end()) return;
     Stream& stream = streams_[followed->second];
@@ -114,6 +122,23 @@ class WatchGenerator : public Generator {
     std::uint64_t attempts = 0;  // to catch up
   };
 
+  bool is_among(int percent) { return percent > 0 && is_drawn(engine_, percent, 100 - percent); }
+
+  Operation watch_elsewhere() {
+    constexpr std::int64_t far = 1'000'000'000;
+    if (below(engine_, 3) == 0) return watch_for(newest_ + far, below(engine_, 2) == 0 ? long_while : longest_while);
+    const auto back = static_cast<std::int64_t>(below(engine_, std::uint64_t{2} << below(engine_, 8)));
+    return watch_for(below(engine_, 2) == 0 ? oldest_ : std::max<std::int64_t>(newest_ - back, 0), short_while);
+  }
+
+  Operation with_options(Operation watch) {
+    if (!is_among(spec_.progress)) return watch;
+    Map options = *watch.value.get_if<Map>();
+    options.emplace_back("progress", true);
+    watch.value = std::move(options);
+    return watch;
+  }
+
   // Sets at least one key to a new value, by which the check recognizes the change.
   Operation draw_change() {
     const auto keys = static_cast<std::uint64_t>(spec_.keys);
@@ -134,6 +159,7 @@ class WatchGenerator : public Generator {
   std::unordered_map<Process, std::size_t> followed_;  // the stream that a client follows
   std::int64_t value_ = 0;                             // the last one that was written
   std::int64_t newest_ = 0;                            // the highest revision that was acknowledged
+  std::int64_t oldest_ = 0;                            // from which a node has last offered to report
   std::int64_t goal_ = 0;                              // the revision with which the streams catch up
   bool needs_goal_ = false;                            // the next acknowledged change sets it
 };

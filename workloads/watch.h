@@ -22,6 +22,7 @@ struct WatchSpec {
   int keys = 5;
   int keys_per_change = 3;
   int watchers = 3;
+  int other_revisions = 0, progress = 0;  // percentages
   std::string read = "linearizable";
   bool operator==(const WatchSpec&) const = default;
 
@@ -33,6 +34,17 @@ struct WatchSpec {
                    &WatchSpec::keys_per_change);
     options.number({.name = "watchers", .help = "Number of concurrent watch streams", .most = 1000},
                    &WatchSpec::watchers);
+    options.number({.name = "other-revisions",
+                    .help = "Percentage of watches that begin at an old, a compacted or a future revision instead of "
+                            "continuing a stream",
+                    .least = 0,
+                    .most = 90},
+                   &WatchSpec::other_revisions);
+    options.number({.name = "progress",
+                    .help = "Percentage of watches that request progress notifications, which only `etcd-v3` supports",
+                    .least = 0,
+                    .most = 100},
+                   &WatchSpec::progress);
     options.read_mode(&WatchSpec::read);
   }
   std::vector<std::string> requests() const { return {"read", "change", "watch"}; }
@@ -47,7 +59,7 @@ inline constexpr std::string_view watch_backlog = "backlog";
 // Sets these keys to their values at once; nil deletes a key. The answer is the revision.
 Operation change(checker::Map keys);
 // Listens for so many milliseconds to what changes after revision `from`. The answer is a list of
-// [revision, key, value, previous value].
+// [revision, key, value, previous value]. If it fails as `compacted`, its value may be the oldest possible watch.
 Operation watch_for(std::int64_t from, std::int64_t milliseconds);
 Operation watch_until(std::int64_t from, std::int64_t revision);  // the same up to `revision`, however long it takes
 

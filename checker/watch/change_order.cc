@@ -111,8 +111,9 @@ void ChangeOrder::failed(std::size_t number, std::uint64_t completion) {
 // --- What watchers are told ------------------------------------------------------------------------------------------
 
 void ChangeOrder::watched(Watch watch) {
-  if (violation_ || !is_orderly(watch) || !was_possible(watch)) return;
-  if (!watch.reported.empty()) newest_ = std::max(newest_, watch.reported.back().revision);
+  if (violation_ || !is_orderly(watch) || !has_true_progress(watch) || !was_possible(watch)) return;
+  if (watch.reported.empty()) return;
+  newest_ = std::max(newest_, watch.reported.back().revision);
   if (watch.from > end_) {
     ahead_.emplace(watch.from, std::move(watch));
     return;
@@ -167,6 +168,27 @@ bool ChangeOrder::is_orderly(Watch& watch) {
   return true;
 }
 
+// A client resumes from the revision of a notification, so that revision must be neither too high nor too low.
+bool ChangeOrder::has_true_progress(const Watch& watch) {
+  for (const auto& [revision, before] : watch.progress) {
+    const RevisionNumber reached = before == 0 ? watch.from : watch.reported[before - 1].revision;
+    if (revision < reached) {
+      complain("progress-behind",
+               fmt::format(
+                   "watch progress went back: process {} had reached revision {}, and was then notified of revision {}",
+                   watch.process, reached, revision),
+               watch.place, {});
+    } else if (before < watch.reported.size() && watch.reported[before].revision <= revision) {
+      complain(
+          "progress-ahead",
+          fmt::format("premature watch progress: process {} was notified of revision {} before it received revision {}",
+                      watch.process, revision, watch.reported[before].revision),
+          watch.place, {});
+    }
+  }
+  return !violation_;
+}
+
 // Had a client called for each change before the watch was told of it?
 bool ChangeOrder::was_possible(const Watch& watch) {
   for (const ReportedChange& one : watch.reported) {
@@ -195,7 +217,7 @@ void ChangeOrder::join(const Watch& watch) {
                                   has_missed ? known->process : watch.process),
                       has_missed ? watch.place : known->by, {has_missed ? known->by : watch.place});
     }
-    if (!std::ranges::equal(piece, reported_at(*known))) {
+    if (!std::ranges::equal(piece, reported_at(*known), &ReportedChange::agrees_with)) {
       const auto written = &ReportedChange::written;
       const bool same_writes = std::ranges::equal(piece, reported_at(*known), {}, written, written);
       return complain("disagreement",
@@ -242,13 +264,14 @@ bool ChangeOrder::fits_previous(const Watch& watch, Piece piece) {
     if (held == held_.end() && !knows_all_keys_) continue;
     const Atom before = held == held_.end() ? Atom() : held->second;
     const bool is_deleted_again = before.is_nil() && one.written.value.is_nil();
-    if (one.previous == before && !is_deleted_again) continue;
+    if (one.previous.value_or(before) == before && !is_deleted_again) continue;
     complain(
         "previous",
         fmt::format("wrong previous value: process {} was notified that {} at revision {} with the previous value {}, "
                     "but the key had held {}",
                     watch.process, in_words(one.written), one.revision,
-                    checker::in_words(vocabulary_->value(one.previous)), checker::in_words(vocabulary_->value(before))),
+                    checker::in_words(vocabulary_->value(one.previous.value_or(before))),
+                    checker::in_words(vocabulary_->value(before))),
         watch.place, {});
     return false;
   }

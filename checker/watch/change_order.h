@@ -47,7 +47,8 @@ class ChangeOrder {
     Process process = 0;
     RevisionNumber from = 0;  // it asked for what comes after this revision
     OperationPlace place;
-    std::vector<ReportedChange> reported;
+    std::vector<ReportedChange> reported{};
+    std::vector<ReportedProgress> progress{};
   };
 
   // `vocabulary` must outlive it. `held`: the keys that exist before revision 1.
@@ -101,6 +102,7 @@ class ChangeOrder {
   bool has_set(const Change& change, Piece piece) const;
 
   bool is_orderly(Watch& watch);
+  bool has_true_progress(const Watch& watch);
   bool was_possible(const Watch& watch);
   void join(const Watch& watch);
   void append(const Watch& watch, Piece piece);

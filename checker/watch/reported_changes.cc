@@ -43,7 +43,8 @@ RevisionNumber asked_until(const Event& watch) {
   return watch.value.integer_at("until").value_or(0);
 }
 
-std::vector<ReportedChange> reported_by(const Event& watch, Vocabulary& vocabulary) {
+std::vector<ReportedChange> reported_by(const Event& watch, Vocabulary& vocabulary,
+                                        std::vector<ReportedProgress>& progress) {
   const List* changes = watch.value.get_if<List>();
   constexpr std::string_view right = "a list of [revision, key, value, previous value]";
   if (changes == nullptr) refuse(watch, right);
@@ -51,11 +52,17 @@ std::vector<ReportedChange> reported_by(const Event& watch, Vocabulary& vocabula
   reported.reserve(changes->size());
   for (const Value& one : *changes) {
     const List* change = one.get_if<List>();
-    const auto* revision = change == nullptr || change->size() != 4 ? nullptr : change->front().get_if<std::int64_t>();
+    const auto* revision = change == nullptr || change->empty() || change->size() == 2 || change->size() > 4
+                               ? nullptr
+                               : change->front().get_if<std::int64_t>();
     if (revision == nullptr) refuse(watch, right);
+    if (change->size() == 1) {
+      progress.push_back({*revision, reported.size()});
+      continue;
+    }
     reported.push_back({.revision = *revision,
                         .written = {vocabulary.key(unquoted((*change)[1])), vocabulary.atom((*change)[2])},
-                        .previous = vocabulary.atom((*change)[3])});
+                        .previous = change->size() == 4 ? std::optional(vocabulary.atom((*change)[3])) : std::nullopt});
   }
   return reported;
 }

@@ -3,13 +3,16 @@
 //   change {"a": 5, "b": nil}  -> 814                          sets a and deletes b at once, as revision 814
 //   watch {"from": 812}        -> [[814, "a", 5, 4], [814, "b", nil, 9]]
 //                                 all changes after revision 812, in their order, each as
-//                                 [revision, key, value, previous value]
+//                                 [revision, key, value, previous value], or without the last if the store has
+//                                 forgotten it. [815] is a progress notification: all changes up to 815 have been
+//                                 reported.
 
 #pragma once
 
 #include <cstdint>
 #include <vector>
 
+#include <optional>
 #include "checker/atom.h"
 #include "checker/event.h"
 #include "checker/vocabulary.h"
@@ -28,8 +31,16 @@ struct Written {
 struct ReportedChange {
   RevisionNumber revision = 0;
   Written written;
-  Atom previous;
-  bool operator==(const ReportedChange&) const = default;
+  std::optional<Atom> previous;
+  bool agrees_with(const ReportedChange& other) const {
+    return revision == other.revision && written == other.written &&
+           (!previous || !other.previous || previous == other.previous);
+  }
+};
+
+struct ReportedProgress {
+  RevisionNumber revision = 0;
+  std::size_t changes_before = 0;
 };
 
 // Each throws MalformedHistory when the event's value has another form, and says which form is right.
@@ -37,7 +48,8 @@ std::vector<Written> written_by(const Event& change, Vocabulary& vocabulary);  /
 RevisionNumber revision_of(const Event& change);                               // the one that was acknowledged
 RevisionNumber asked_from(const Event& watch);
 RevisionNumber asked_until(const Event& watch);  // 0: it waits for no revision
-std::vector<ReportedChange> reported_by(const Event& watch,
-                                        Vocabulary& vocabulary);  // in the order in which they were told
+// In the order in which they were told.
+std::vector<ReportedChange> reported_by(const Event& watch, Vocabulary& vocabulary,
+                                        std::vector<ReportedProgress>& progress);
 
 }  // namespace ordeal::checker

@@ -67,10 +67,9 @@ void WatchCheck::returned(const Event& event, const Call& call) {
   } else if (event.type == EventType::ok) {
     ++watches_;
     if (call.until != 0) awaited_.erase(awaited_.begin(), awaited_.upper_bound(call.until));
-    order_->watched({.process = event.process,
-                     .from = call.from,
-                     .place = {.call = call.index, .completion = event.index},
-                     .reported = reported_by(event, vocabulary_)});
+    ChangeOrder::Watch watch{event.process, call.from, {.call = call.index, .completion = event.index}};
+    watch.reported = reported_by(event, vocabulary_, watch.progress);
+    order_->watched(std::move(watch));
   }
 }
 

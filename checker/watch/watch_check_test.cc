@@ -49,6 +49,16 @@ TEST(Watch, IsToldEverythingOnceInOrder) {
   };
   const Case cases[] = {
       {"all of it", {first, second, with_it}, Verdict::valid, "exactly once and in order: 3 changes in 2 revisions"},
+      {"a forgotten previous value", {first, List{5, "a", 2}, with_it}, Verdict::valid, "3 changes in 2 revisions"},
+      {"true progress", {first, List{Value(4)}, second, with_it, List{Value(5)}}, Verdict::valid, "3 changes"},
+      {"progress ahead of a change",
+       {first, List{Value(5)}, second, with_it},
+       Verdict::invalid,
+       "was notified of revision 5 before it received revision 5"},
+      {"progress behind a change",
+       {first, List{Value(2)}},
+       Verdict::invalid,
+       "had reached revision 3, and was then notified of revision 2"},
       {"up to some revision", {first}, Verdict::valid, "1 change in 1 revision"},
       {"nothing yet", {}, Verdict::not_exercised, "no watcher received a change"},
       {"one is missing",

@@ -37,6 +37,10 @@ struct ScriptSurvey {
     add_writes(static_cast<std::uint64_t>(operations / 2), plan.value_bytes);
     traits.insert("the read mode " + workloads::read_mode_of(plan.workload));
     for (const std::string& request : workloads::requests_of(plan.workload)) traits.insert(request + " requests");
+    if (const auto* watch = std::get_if<workloads::WatchSpec>(&plan.workload)) {
+      if (watch->progress > 0) traits.insert("progress notifications");
+      if (watch->other_revisions > 0) traits.insert("watches at other revisions");
+    }
     const ClientBehaviors behaviors = plan.behaviors.value_or(ClientBehaviors());
     if (behaviors.retry) traits.insert("clients that retry");
     if (behaviors.pipeline) traits.insert("clients that pipeline");

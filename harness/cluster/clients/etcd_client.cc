@@ -58,8 +58,11 @@ std::string etcd_change(const checker::Map& change, std::uint64_t bytes) {
 // Watches the keys of the workload, which are numbers: from "0" to ":". etcd includes the first revision, hence the
 // + 1.
 std::string watch_body(const Value& asked) {
-  return fmt::format(R"({{"create_request":{{"key":"MA==","range_end":"Og==","start_revision":"{}","prev_kv":true}}}})",
-                     *asked.find("from")->get_if<std::int64_t>() + 1);
+  const bool wants_progress = asked.field_or<bool>("progress");
+  return fmt::format(
+      R"({{"create_request":{{"key":"MA==","range_end":"Og==","start_revision":"{}","prev_kv":true{}}}}}{})",
+      *asked.find("from")->get_if<std::int64_t>() + 1, wants_progress ? R"(,"progress_notify":true)" : "",
+      wants_progress ? R"({"progress_request":{}})" : "");
 }
 
 // One request with all accesses in their order, without conditions.

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 #include <boost/json/value.hpp>
-#include <charconv>
 #include <string_view>
 #include <utility>
 
 #include "checker/watch/watch_check.h"
 #include "harness/cluster/clients/wire_value.h"
+#include "harness/spec/schema/units.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "harness/text/json_field.h"
 #include "harness/transport/base64.h"
@@ -28,17 +28,21 @@ constexpr std::size_t very_much = 512 << 10;
 
 struct Heard {
   List changes = {};
-  std::size_t whole = 0;      // how many of them belong to complete revisions
-  std::int64_t revision = 0;  // the last complete one
-  std::string error = {};     // the error that ended the stream
+  std::size_t whole = 0;       // how many of them belong to complete revisions
+  std::int64_t revision = 0;   // the last complete one
+  std::int64_t compacted = 0;  // the oldest revision that the node still has; 0: unknown
+  std::string error = {};      // the error that ended the stream
 };
 
 std::string_view text_in_line(const json::value& value, std::string_view name) {
   return string_field(value, name).value_or("");
 }
 
-void hear_change(std::int64_t revision, std::string key, Value value, Value previous, bool more, Heard& heard) {
-  heard.changes.push_back(List{revision, std::move(key), std::move(value), std::move(previous)});
+void hear_change(std::int64_t revision, std::string key, Value value, std::optional<Value> previous, bool more,
+                 Heard& heard) {
+  List change{revision, std::move(key), std::move(value)};
+  if (previous) change.push_back(*std::move(previous));
+  heard.changes.push_back(std::move(change));
   if (more) return;
   heard.whole = heard.changes.size();
   heard.revision = revision;
@@ -64,6 +68,10 @@ Value decoded(const json::value* pair) {
   return history_value(from_base64(text_in_line(*pair, "value")).value_or("no base64"));
 }
 
+std::int64_t etcd_number(const json::value& value, std::string_view name) {
+  return parse_decimal<std::int64_t>(text_in_line(value, name)).value_or(0);
+}
+
 void hear_etcd(const json::value& line, Heard& heard) {
   const json::value* result = field_of(line, "result");
   if (result == nullptr) {
@@ -71,17 +79,26 @@ void hear_etcd(const json::value& line, Heard& heard) {
     return;
   }
   if (field_of(*result, "canceled") != nullptr) heard.error = "canceled";
-  if (field_of(*result, "compact_revision") != nullptr) heard.error = "compacted";
+  if (field_of(*result, "compact_revision") != nullptr) {
+    heard.error = "compacted";
+    heard.compacted = etcd_number(*result, "compact_revision");
+  }
   const json::value* events = field_of(*result, "events");
-  if (events == nullptr || !events->is_array()) return;
+  if (events == nullptr || !events->is_array()) {
+    if (!heard.error.empty() || field_of(*result, "created") != nullptr) return;
+    heard.changes.push_back(List{Value(etcd_number(*result, "/header/revision"))});  // a progress notification
+    heard.whole = heard.changes.size();
+    return;
+  }
   for (const json::value& event : events->get_array()) {
-    const json::value* pair = field_of(event, "kv");
-    const std::string_view digits = pair == nullptr ? std::string_view() : text_in_line(*pair, "mod_revision");
-    std::int64_t revision = 0;
-    std::from_chars(digits.data(), digits.data() + digits.size(), revision);
     const bool is_deleted = text_in_line(event, "type") == "DELETE";
-    hear_change(revision, pair == nullptr ? "" : from_base64(text_in_line(*pair, "key")).value_or("no base64"),
-                is_deleted ? Value() : decoded(pair), decoded(field_of(event, "prev_kv")), /*more=*/false, heard);
+    // etcd omits a previous value that it has compacted.
+    const json::value* previous = field_of(event, "prev_kv");
+    const bool knows_previous = previous != nullptr || (!is_deleted && etcd_number(event, "/kv/version") <= 1);
+    hear_change(etcd_number(event, "/kv/mod_revision"),
+                from_base64(text_in_line(event, "/kv/key")).value_or("no base64"),
+                is_deleted ? Value() : decoded(field_of(event, "kv")),
+                knows_previous ? std::optional(decoded(previous)) : std::nullopt, /*more=*/false, heard);
   }
 }
 
@@ -130,6 +147,9 @@ Outcome watch_outcome(const Operation& watch, const HttpResult& answer, WatchDia
   if (heard.error.empty())
     heard.error = heard_in(answer.body.substr(answer.body.rfind('\n') + 1) + "\n", dialect).error;
   const bool is_short = heard.whole == 0 || heard.revision < watch.value.field_or<std::int64_t>("until");
+  if (is_short && heard.compacted > 0 && watch.value.find("for") != nullptr)
+    return {EventType::fail, workloads::watch_for(heard.compacted - 1, watch.value.field_or<std::int64_t>("for")).value,
+            heard.error};
   if (is_short && !heard.error.empty()) return {EventType::fail, watch.value, heard.error};
   heard.changes.resize(heard.whole);
   return watch_outcome(watch, std::move(heard.changes));
@@ -139,7 +159,8 @@ Outcome watch_outcome(const Operation& watch, List changes) {
   const std::int64_t received = newest_revision(changes), until = watch.value.field_or<std::int64_t>("until");
   // The check accepts gaps between revisions, but no change that the workload did not request.
   const std::size_t skipped = std::erase_if(changes, [](const Value& change) {
-    return is_reserved_key(*change.get_if<List>()->at(1).get_if<std::string>());
+    const List& fields = *change.get_if<List>();
+    return fields.size() > 1 && is_reserved_key(*fields[1].get_if<std::string>());
   });
   if (skipped > 0 && (until == 0 ? changes.empty() : received < until)) {
     const Operation rest =

@@ -65,6 +65,16 @@ TEST(WatchAnswer, ThatTheServerEndsWithAnErrorIsNoStall) {
   EXPECT_EQ(text(watch_outcome(waits, answered(change), WatchDialect::etcd)), "fail not-told");
 }
 
+TEST(WatchAnswer, OfEtcdKeepsProgressAndTellsWhatWasCompacted) {
+  const auto heard = [](const char* result) {
+    return watch_outcome(listens, answered(fmt::format("{{\"result\":{}}}\n", result)), WatchDialect::etcd);
+  };
+  EXPECT_EQ(text(heard(R"({"header":{"revision":"815"}})")), "[[815]]");
+  EXPECT_EQ(text(heard(R"({"events":[{"kv":{"key":"Mw==","mod_revision":"813","version":"2","value":"NQ=="}}]})")),
+            R"([[813, "3", 5]])");
+  EXPECT_EQ(heard(R"({"canceled":true,"compact_revision":"900"})").value, workloads::watch_for(899, 100).value);
+}
+
 TEST(WatchAnswer, ReadsTheStreamOfEtcd) {
   const std::string created = R"({"result":{"header":{"revision":"812"},"created":true}})";
   const std::string events = fmt::format(
