@@ -20,6 +20,7 @@ struct Outcome {
   std::string error;     // empty for ok
   // What the target replied, if no correct system could have; `error` then names the kind. Empty: nothing of the sort.
   std::string impossible{};
+  std::int64_t revision = 0;  // at which the key of a local read was last modified; 0: unknown
   bool operator==(const Outcome&) const = default;
 };
 

@@ -87,6 +87,7 @@ struct ClusterClients::StepClients {
       const workloads::Operation operation{.f = "read", .key = key, .value = {}};
       outcomes.push_back(co_await client->invoke(operation, timeout));
       if (outcomes.back().type != checker::EventType::ok) break;
+      outcomes.back().revision = client->revisions().modified;
     }
     co_return outcomes;
   }

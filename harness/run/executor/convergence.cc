@@ -55,6 +55,11 @@ MemberProgress compare_indexes(const nemesis::Node& node, const NodeView& view, 
   return {node, MemberState::converged, "status"};
 }
 
+std::string value_and_revision(const Outcome& read) {
+  return fmt::format("{:.100}{}", to_string(read.value),
+                     read.revision > 0 ? fmt::format(" from revision {}", read.revision) : "");
+}
+
 MemberProgress compare_values(const nemesis::Node& node, const nemesis::Node& reference, const LocalReads& reads) {
   const std::vector<Outcome>&own = reads.outcomes.at(node), &expected = reads.outcomes.at(reference);
   for (std::size_t i = 0; i < own.size(); ++i) {
@@ -62,11 +67,10 @@ MemberProgress compare_values(const nemesis::Node& node, const nemesis::Node& re
     if (own[i].type != checker::EventType::ok)
       return {node, MemberState::unresponsive,
               fmt::format("its local read of key {} fails with {}", reads.keys[i], own[i].error)};
-    if (i >= expected.size() || expected[i].type != checker::EventType::ok || own[i].value == expected[i].value)
-      continue;
+    if (i >= expected.size() || expected[i].type != checker::EventType::ok || own[i] == expected[i]) continue;
     return {node, MemberState::behind,
-            fmt::format("its local read of key {} returns {:.100}, but that of {} returns {:.100}", reads.keys[i],
-                        to_string(own[i].value), reference, to_string(expected[i].value)),
+            fmt::format("its local read of key {} returns {}, but that of {} returns {}", reads.keys[i],
+                        value_and_revision(own[i]), reference, value_and_revision(expected[i])),
             /*has_other_value=*/true};
   }
   return {node, MemberState::converged,
