@@ -53,7 +53,7 @@ CommandFailure failure_of_exit(const CommandEvent& command) {
   static const RE2 missing_code_before_end(
       R"(^\S+: (line )?\d+: [Ss]yntax error|^Error: Cannot find module '|)"
       R"(^Error: Could not find or load main class|\(LoadError\)$|)"
-      R"(errors? during collection|no tests ran in|\[(build|setup) failed\]$|[Aa]ddress already in use)");
+      R"(errors? during collection|\[(build|setup) failed\]$|[Aa]ddress already in use)");
   static const RE2 assertion(R"(Assertion(Failed)?Error|[Aa]ssertion .*failed)");
   const std::vector<std::string>& lines = command.last_lines;
   const auto last_match = [&](const RE2& pattern) {
@@ -62,8 +62,10 @@ CommandFailure failure_of_exit(const CommandEvent& command) {
     return line == lines.rend() ? "" : *line;
   };
   const std::string last = lines.empty() ? "" : lines.back(), status = fmt::format(" ({})", command.status);
-  if (const std::string line = last_match(assertion); !line.empty())
-    return {Verdict::invalid, "failed an assertion", line};
+  if (const std::string line = last_match(assertion); !line.empty()) {
+    static const RE2 statement(R"(^    .*\bassert\b)");
+    return {Verdict::invalid, "failed an assertion", line + (line == "AssertionError" ? last_match(statement) : "")};
+  }
   if (command.status.came_from_outside() || command.status.means_signal(SIGKILL))
     return {Verdict::unknown, "was killed" + status, "",
             "look for a `kill 0`, a lack of memory, or a computation beyond `test.within`"};
@@ -74,7 +76,10 @@ CommandFailure failure_of_exit(const CommandEvent& command) {
     return {Verdict::unknown, "could not start" + status, line.empty() ? last : line};
   if (command.status.signal() || is_crash_exit(command.status, lines) ||
       std::ranges::any_of(lines, is_of_stack_trace)) {
-    const std::string cause = crash_report({.node = {}, .status = command.status, .last_lines = lines}).cause;
+    static const RE2 of_node_js(R"(^\w*Error\b)");
+    const std::string cause = last.starts_with("Node.js v") && !last_match(of_node_js).empty()
+                                  ? last_match(of_node_js)
+                                  : crash_report({.node = {}, .status = command.status, .last_lines = lines}).cause;
     return {Verdict::unavailable, "crashed" + status, cause,
             runs_under_faults(command.kind) ? "a command that runs under faults must tolerate failed requests" : ""};
   }
@@ -97,7 +102,7 @@ CommandFailure failure_of_command(const CommandEvent& command, const TestSpec& t
 // Each failed test of a test runner is a failure of its own, so that a known one hides no other.
 std::vector<CommandFailure> failures_of_command(const CommandEvent& command, const TestSpec& test,
                                                 const std::optional<DriverEvidence>& evidence) {
-  static const RE2 exception(R"(^\S+: ([\w.]*(?:Error|Exception))\b)");
+  static const RE2 exception(R"(^[^:]+(?:::[^:]+)*: ([\w.]*(?:Error|Exception))\b)");
   const CommandFailure whole = failure_of_command(command, test);
   for (const std::string& absent :
        evidence&& is_verifier(command.kind) ? evidence->absent : std::vector<std::string>()) {
@@ -105,15 +110,18 @@ std::vector<CommandFailure> failures_of_command(const CommandEvent& command, con
     if (whole.verdict >= Verdict::unavailable &&
         std::ranges::any_of(command.last_lines, [&](auto& line) { return RE2::PartialMatch(line, mention); }))
       return {{Verdict::unknown, whole.what, whole.cause,
-               fmt::format("it used {}, but that node was removed or corrupted; use $ORDEAL_ENDPOINTS, or list "
-                           "`membership` and `corrupt-file` in `unsupported.faults`",
+               fmt::format("it used {}, but that node was removed or corrupted; use $ORDEAL_ENDPOINTS, or remove "
+                           "`members` and `disk.corruptible` from the target",
                            absent)}};
   }
+  if (command.state == CommandEvent::State::timed_out && evidence && !evidence->absent.empty())
+    return {{whole.verdict, whole.what, "",
+             "it may be waiting for a node that was removed or corrupted, so give each request a deadline"}};
   if (command.failed_tests.empty() || command.kind == CommandKind::first) return {whole};
   std::vector<CommandFailure> failures;
   for (const std::string& failed : command.failed_tests) {
     std::string type;
-    const bool has_crashed = RE2::PartialMatch(failed, exception, &type) && !type.starts_with("Assert");
+    const bool has_crashed = RE2::PartialMatch(failed, exception, &type) && !type.ends_with("AssertionError");
     failures.push_back({has_crashed ? Verdict::unavailable : Verdict::invalid, "failed a test", failed});
   }
   if (whole.cause.starts_with("panic: ")) failures.pop_back();  // Go reports that test as failed, too
@@ -175,8 +183,11 @@ std::vector<Violation> CommandCheck::violations(const TestSpec& test) const {
       if (failure.verdict < Verdict::unavailable) continue;
       const checker::CheckResult result = result_of_failure(one.last, failure);
       violations.push_back(violation_in(result.finding, result.anomaly));
-      if (one.last.failed_tests.empty()) continue;
-      const std::string of_whole = result_of_failure(one.last, failure_of_exit(one.last)).anomaly;
+      // Versions up to 0.3.0 named a failure by the command's last lines, and without the failed statement.
+      std::string of_whole = one.last.failed_tests.empty()
+                                 ? result.anomaly
+                                 : result_of_failure(one.last, failure_of_exit(one.last)).anomaly;
+      if (failure.cause.starts_with("AssertionError    ")) of_whole = one.last.name + " AssertionError";
       violations.back().former_anomaly = violation_in(result.finding, of_whole).former_anomaly;
     }
   }

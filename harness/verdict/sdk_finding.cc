@@ -55,7 +55,7 @@ std::optional<checker::CheckResult> check_sdk_assertions(const SdkAssertions& as
     finding.verdict = checker::Verdict::unknown;
     finding.summary = assertions.unreadable_failure +
                       " is a malformed assertion, which may have failed; write one JSON object per line, with "
-                      "`assert_type`, `hit` and `condition`";
+                      "`assert_type`, `hit` and a `condition` that is true or false";
   }
   for (const FailedSdkAssertion& failure : assertions.failures) {
     const std::string sentence = sentence_of(failure);

@@ -63,8 +63,13 @@ void CommandProcess::end(CommandEvent::State as) {
   if (state_.state != CommandEvent::State::exited) kill_children();
   for (int reads = 0; reads < reads_of_largest_pipe && copy_output();) ++reads;
   if (!line_.empty()) site_.log(take_line());
+  if (state_.status.code() != 0 || failed_tests_.has_failed_thread())
+    state_.failed_tests = failed_tests_.descriptions();
+  if (is_verifier(state_.kind) && state_.state == CommandEvent::State::exited && failed_tests_.ran_nothing()) {
+    state_.state = CommandEvent::State::not_started;
+    state_.status = "all of its tests were skipped or deselected";
+  }
   if (state_.has_succeeded()) return;
-  state_.failed_tests = failed_tests_.descriptions();
   const NodeExit exit{.node = {}, .status = state_.status, .last_lines = {last_lines_.begin(), last_lines_.end()}};
   while (last_lines_.size() > recorded_lines) last_lines_.pop_front();
   state_.last_lines.assign(last_lines_.begin(), last_lines_.end());

@@ -40,13 +40,10 @@ CommandSite::CommandSite(const TestSpec& test, const Target& target, NodeProcess
   const fs::path stop_faults = loopback_subnet().empty() ? stop_faults_program : directory_ / "stop-faults";
   write_file(stop_faults, fmt::format(stop_faults_script, shell_word(directory_ / "quiet")));
   fs::permissions(stop_faults, fs::perms::owner_all);
-  const char* go_flags = std::getenv("GOFLAGS");
-  environment_ = {
-      {"ORDEAL_SCRATCH", scratch_},
-      {"ORDEAL_STOP_FILE", directory_ / "stop"},
-      {"ANTITHESIS_STOP_FAULTS", stop_faults},
-      {"GOFLAGS", fmt::format("-count=1 {}", go_flags != nullptr ? go_flags : "")},  // or `go test` may replay a pass
-      {"PYTHONUNBUFFERED", "1"}};  // or a command that hangs would show no output
+  environment_ = {{"ORDEAL_SCRATCH", scratch_},
+                  {"ORDEAL_STOP_FILE", directory_ / "stop"},
+                  {"ANTITHESIS_STOP_FAULTS", stop_faults},
+                  {"PYTHONUNBUFFERED", "1"}};  // or a command that hangs would show no output
   if (test.image) mount_image(*test.image);
 }
 
@@ -104,6 +101,8 @@ os::Command CommandSite::command_line(const TestCommand& command, int number, st
   line.environment["ORDEAL_ENDPOINTS"] = fmt::to_string(fmt::join(endpoints, ","));
   line.environment["ORDEAL_DATA_DIRS"] = substitute("${nodes:{data}}", variables);
   for (const auto& [name, value] : test_.environment) line.environment[name] = substitute(value, variables);
+  const char* inherited = std::getenv("GOFLAGS");  // without the next line, `go test` may repeat an earlier pass
+  line.environment.emplace("GOFLAGS", inherited != nullptr ? inherited : "").first->second += " -count=1";
   line.environment["ORDEAL_SEED"] = std::to_string(seed);
   line.environment["ORDEAL_INVOCATION"] = std::to_string(number);
   return line;

@@ -32,7 +32,7 @@ struct CommandEvent {
   std::chrono::nanoseconds monotonic{0};    // CLOCK_MONOTONIC at the event
   std::vector<std::string> failed_tests{};  // as a test runner has reported them
 
-  bool has_succeeded() const { return state == State::exited && status.code() == 0; }
+  bool has_succeeded() const { return state == State::exited && status.code() == 0 && failed_tests.empty(); }
 };
 
 checker::Event to_event(const CommandEvent& command);
