@@ -138,6 +138,7 @@ std::map<std::string, std::string> simulated_environment() {
   std::map<std::string, std::string> variables{{"LANG", "C.UTF-8"},
                                                {"TMPDIR", fixed_temporary_directory},
                                                {"PYTHONDONTWRITEBYTECODE", "1"},
+                                               {"DOTNET_EnableDiagnostics", "0"},  // its thread waits to open a FIFO
                                                {"LSAN_OPTIONS", "detect_leaks=0"},
                                                {"TZ", "UTC"}};
   for (const char* name : {"PATH", "HOME", "XDG_CACHE_HOME", "LD_LIBRARY_PATH", "PYTHONPATH", "JAVA_HOME", "CLASSPATH",

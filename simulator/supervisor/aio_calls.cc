@@ -11,8 +11,9 @@ Outcome submit_call(Machine& machine, Thread& thread) {
   constexpr Word most_requests = 65536;
   for (const Word request : thread.read_array<Word>(thread.argument(2), std::min(thread.argument(1), most_requests))) {
     const auto code = thread.read<iocb>(request).aio_lio_opcode;
-    if (code == IOCB_CMD_FSYNC || code == IOCB_CMD_FDSYNC || code == IOCB_CMD_POLL)  // kernel threads complete these
-      machine.unsupported(thread, "called io_submit for a sync or a poll");
+    // Kernel threads would complete these. Programs try a poll at their start, and use epoll if it fails.
+    if (code == IOCB_CMD_POLL) return -EINVAL;
+    if (code == IOCB_CMD_FSYNC || code == IOCB_CMD_FDSYNC) machine.unsupported(thread, "called io_submit for a sync");
   }
   for (Thread* other : thread.process.threads) {
     if (other->call && other->number() == SYS_io_getevents) machine.wake(*other);

@@ -63,6 +63,8 @@ const std::map<long, CallRule>& all_rules() {
                               process_calls, signal_calls, socket_calls, time_calls}) {
       for (const CallRule& rule : family()) all.emplace(rule.number, rule);
     }
+    // Go copies by itself after this error, but not after ENOSYS.
+    all.emplace(SYS_splice, CallRule{SYS_splice, always_return<-EINVAL>, CallRule::silent_for_targets});
     for (const long number : absent_calls)
       all.emplace(number, CallRule{number, absent_call, CallRule::silent_for_targets});
     return all;
@@ -71,6 +73,7 @@ const std::map<long, CallRule>& all_rules() {
 }
 
 Outcome reject_call(Machine& machine, Thread& thread) {
+  if (thread.number() > SYS_futex_waitv) return absent_call(machine, thread);  // newer than Linux 5.16
   machine.unsupported(thread, "made the unsupported system call " + call_name(thread.number()));
 }
 

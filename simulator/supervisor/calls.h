@@ -70,6 +70,7 @@ Outcome continue_transfer(Machine& machine, Thread& thread);
 
 // datagram_calls.cc. The handlers pass on the calls for other kinds of socket.
 Outcome bind_datagram_socket(Machine& machine, Thread& thread);
+void reject_connected_datagrams(Machine& machine, const Thread& thread);  // throws Unsupported if one has data
 Outcome connect_datagram_socket(Machine& machine, Thread& thread);
 void deliver_datagram(Machine& machine, Segment datagram);
 
@@ -92,6 +93,8 @@ void send_signal(Machine& machine, pid_t process, int signal);  // ignores a pro
 void announce_signal(Process& process, int signal);             // which the kernel has already queued
 // To one thread of the process, or to any if `thread` is 0.
 void send_timer_signal(Machine& machine, Process& process, pid_t thread, const siginfo_t& signal);
+// Call it when the thread is about to receive the signal. True: its process has ended.
+bool crash_first_of_namespace(Machine& machine, Thread& thread, int signal);
 bool has_signal(const Thread& thread, std::optional<Word> blocked = {});
 // For calls such as ppoll(), which replace the signal mask with the one at `mask_address` unless that is 0.
 Outcome wait_with_mask(Thread& thread, Word mask_address);

@@ -8,6 +8,9 @@
 #include <climits>
 #include <system_error>
 
+#include <linux/sockios.h>
+#include <netinet/udp.h>
+#include <sys/ioctl.h>
 #include "nemesis/inject/network/namespace_visit.h"
 #include "simulator/supervisor/calls.h"
 #include "simulator/supervisor/packets.h"
@@ -105,12 +108,23 @@ Outcome bind_datagram_socket(Machine& machine, Thread& thread) {
   return std::min(0, bind_next_port(machine, thread, socket, wanted->ip));
 }
 
-// Its writes would be native, and no fault would reach them. Resolvers connect only to learn a route.
+// Its writes would be native, and no fault would reach them. Resolvers connect only to learn a route, so the
+// socket is corked, which holds back any data until reject_connected_datagrams() finds it.
 Outcome connect_datagram_socket(Machine& machine, Thread& thread) {
   constexpr std::uint16_t dns_port = 53;
   const std::optional<Segment> header = header_for_other_host(machine, thread, thread.argument(1));
-  if (header && header->to.port > dns_port) machine.unsupported(thread, "called connect on a UDP socket");
+  if (!header || header->to.port <= dns_port) return Outcome::pass();
+  const int descriptor = thread.int_argument(0), on = 1;
+  const os::Descriptor& socket = thread.process.connected_datagrams[descriptor] = thread.process.duplicate(descriptor);
+  ::setsockopt(socket.get(), IPPROTO_UDP, UDP_CORK, &on, sizeof on);
   return Outcome::pass();
+}
+
+void reject_connected_datagrams(Machine& machine, const Thread& thread) {
+  for (const auto& [descriptor, socket] : thread.process.connected_datagrams) {
+    if (int bytes = 0; ::ioctl(socket.get(), SIOCOUTQ, &bytes) == 0 && bytes > 0)
+      machine.unsupported(thread, "sent data on a connected UDP socket");
+  }
 }
 
 void deliver_datagram(Machine& machine, Segment datagram) {

@@ -64,7 +64,10 @@ Outcome open_call(Machine& machine, Thread& thread) {
     arguments[first + 1] = (flags & ~Word{O_TRUNC}) | O_APPEND;
     return thread.execute(thread.number(), arguments);
   }
-  const SystemFile file = system_file(name, thread.process, machine.now(), machine.options.data_directory);
+  std::string full_name = name;
+  if (first > 0 && thread.int_argument(0) >= 0 && !name.starts_with('/'))
+    full_name = nemesis::link_target(path_for_supervisor(thread, thread.int_argument(0))).value_or("") + "/" + name;
+  const SystemFile file = system_file(full_name, thread.process, machine.now(), machine.options.data_directory);
   if (file.kind == SystemFile::hidden) {
     machine.note_refusal(thread, name);
     return -ENOENT;
@@ -83,7 +86,9 @@ Outcome open_call(Machine& machine, Thread& thread) {
   return descriptor;
 }
 
-Outcome close_call(Machine&, Thread& thread) {
+Outcome close_call(Machine& machine, Thread& thread) {
+  reject_connected_datagrams(machine, thread);
+  thread.process.connected_datagrams.erase(thread.int_argument(thread.number() == SYS_close ? 0 : 1));
   thread.process.files.erase(thread.int_argument(thread.number() == SYS_close ? 0 : 1));
   return Outcome::pass();
 }

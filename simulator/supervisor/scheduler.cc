@@ -20,6 +20,10 @@ constexpr int steps_per_turn = 200, clock_reads_per_turn = 1000;
 
 volatile std::sig_atomic_t outside_signal = 0;
 
+bool ends_threads(long call) {
+  return call == SYS_exit || call == SYS_exit_group || call == SYS_execve || call == SYS_execveat;
+}
+
 void note_reads(guest::ClockReads& reads, std::uint64_t count, std::int64_t offset) {
   if (count > 0) reads = {reads.count + count, offset, std::min(reads.least, offset), std::max(reads.most, offset)};
 }
@@ -63,7 +67,7 @@ Watchdog::Report Scheduler::run_until_stop(Thread& thread, int signal) {
   lend_timer(thread, clock);
   thread.may_have_signal = false;
   thread.resume(signal, machine_.debugger && machine_.debugger->is_stepping(thread));
-  const Watchdog::Report report = await_stop(thread);
+  const Watchdog::Report report = await_stop(thread, /*may_end_others=*/signal != 0 || ends_threads(thread.number()));
   machine_.agenda.advance_to(Time(clock.now));
   take_back_timer(thread, clock);
   host.latest_monotonic = Time(clock.now + clock.monotonic.offset);
@@ -73,9 +77,10 @@ Watchdog::Report Scheduler::run_until_stop(Thread& thread, int signal) {
 }
 
 // Returns a stop of the thread, or a death.
-Watchdog::Report Scheduler::await_stop(Thread& thread) {
-  while (true) {
-    const Watchdog::Report report = watchdog_.await(thread);
+Watchdog::Report Scheduler::await_stop(Thread& thread, bool may_end_others) {
+  // Waiting for any thread costs more, since the kernel then visits them all. A leader that dies reports it last.
+  for (bool awaits_any = may_end_others;; awaits_any = true) {
+    const Watchdog::Report report = watchdog_.await(thread, awaits_any);
     if (report.thread == thread.id) return report;
     if (report.thread == 0) {
       if (machine_.is_finished) page_.clock().now += Watchdog::usual_tick.count();  // for the time limit of the checks
@@ -117,6 +122,7 @@ bool Scheduler::on_stop(Thread& thread, const Watchdog::Report& report, int& sig
       return true;
     case 0:
       signal = on_signal(thread, WSTOPSIG(report.status));
+      if (crash_first_of_namespace(machine_, thread, signal)) return false;
       if (signal != 0 || steps_left_ > 0) return true;
       machine_.wake(thread);
       return false;
@@ -148,6 +154,7 @@ bool Scheduler::continue_call(Thread& thread, bool is_step) {
   if (outcome.kind == wait ? !thread.call->has_waited : is_step && !is_harness)
     machine_.record(*thread.process.host, thread.id, thread.number(), static_cast<std::uint64_t>(timeout.count()));
   if (outcome.kind == wait) {
+    reject_connected_datagrams(machine_, thread);
     thread.call->has_waited = true;
     thread.turn.set(std::max(outcome.until, machine_.now() + call_time));
     return false;

@@ -19,7 +19,7 @@ class Scheduler {
  private:
   void take_turn(Thread& thread);
   Watchdog::Report run_until_stop(Thread& thread, int signal);
-  Watchdog::Report await_stop(Thread& thread);
+  Watchdog::Report await_stop(Thread& thread, bool may_end_others);
 
   // These return whether the turn continues.
   bool on_stop(Thread& thread, const Watchdog::Report& report, int& signal);

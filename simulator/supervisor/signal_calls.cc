@@ -7,6 +7,7 @@
 
 #include <csignal>
 
+#include <poll.h>
 #include "simulator/supervisor/calls.h"
 
 namespace ordeal::simulator {
@@ -32,9 +33,10 @@ struct SignalSets {
     constexpr Word ignored_by_default = bit_of(SIGCHLD) | bit_of(SIGURG) | bit_of(SIGWINCH) | bit_of(SIGCONT);
     pending = set("\nSigPnd:") | set("\nShdPnd:");
     blocked = set("\nSigBlk:");
-    ignored = set("\nSigIgn:") | (ignored_by_default & ~set("\nSigCgt:"));  // the kernel queues them for a tracer
+    caught = set("\nSigCgt:");
+    ignored = set("\nSigIgn:") | (ignored_by_default & ~caught);  // the kernel queues them for a tracer
   }
-  Word pending, blocked, ignored;
+  Word pending, blocked, caught, ignored;
 };
 
 // Its turn comes before all others, because the first thread that runs takes a signal for the process.
@@ -189,6 +191,28 @@ void announce_signal(Process& process, int signal) {
     if (accepts_signal(*thread, signal)) return interrupt_wait(*thread);
   }
   write_to_signalfd(process, signal);
+}
+
+// The kernel spares such a process as long as it is traced, so it would repeat the faulting instruction forever.
+bool crash_first_of_namespace(Machine& machine, Thread& thread, int signal) {
+  Process& process = thread.process;
+  if (process.pid_namespace == 0 || process.threads.front()->own_id != 1) return false;
+  siginfo_t cause{};
+  ::ptrace(PTRACE_GETSIGINFO, thread.id, 0, &cause);
+  const bool is_fault =
+      (signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE) && cause.si_code > 0;
+  if (!is_fault || (SignalSets(thread).caught & bit_of(signal)) != 0) return false;
+  kill_rest_of_namespace(machine, process);
+  ::ptrace(PTRACE_DETACH, thread.id, 0, 0);
+  for (Thread* other : std::vector(process.threads.rbegin(), process.threads.rend())) {
+    if (other == &thread) continue;
+    await_report(other->id);
+    machine.end_thread(*other);
+  }
+  pollfd death{process.pidfd.get(), POLLIN, 0};
+  TEMP_FAILURE_RETRY(::poll(&death, 1, -1));
+  machine.end_process(thread, signal);
+  return true;
 }
 
 bool has_signal(const Thread& thread, std::optional<Word> blocked) {

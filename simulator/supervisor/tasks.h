@@ -71,7 +71,8 @@ struct Process {
   std::shared_ptr<IntervalTimer> alarm{};
   std::map<int, std::shared_ptr<IntervalTimer>> timers{};  // of timer_create()
   bool stops_at_writes = false;
-  std::list<std::pair<Time, std::string>> refusals{};  // the latest things that the simulator has denied it
+  std::map<int, os::Descriptor> connected_datagrams{};  // copies of its UDP sockets that must stay unused
+  std::list<std::pair<Time, std::string>> refusals{};   // the latest things that the simulator has denied it
 
   os::Descriptor duplicate(int descriptor) const;  // not open: the process has no such descriptor
 };

@@ -69,9 +69,9 @@ void Watchdog::follow_idle_cpu() {
   for (const auto& [id, thread] : machine_.threads) ::sched_setaffinity(id, sizeof only, &only);
 }
 
-Watchdog::Report Watchdog::await(Thread& running) {
+Watchdog::Report Watchdog::await(Thread& running, bool awaits_any) {
   int status = 0;
-  if (const pid_t thread = ::waitpid(-1, &status, __WALL); thread > 0) {
+  if (const pid_t thread = ::waitpid(awaits_any ? -1 : running.id, &status, __WALL); thread > 0) {
     asleep_ = 0ns;
     return {thread, status};
   }

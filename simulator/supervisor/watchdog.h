@@ -24,7 +24,7 @@ class Watchdog {
   };
   // The report may be of another thread that has started or died. Throws Unsupported if `running` spins, or blocks in a
   // call that is neither a transfer nor a file lock.
-  Report await(Thread& running);
+  Report await(Thread& running, bool awaits_any);
 
   static constexpr Time usual_tick = std::chrono::milliseconds(5);
 

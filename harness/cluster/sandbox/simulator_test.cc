@@ -63,6 +63,7 @@ TEST_F(Simulator, BehavesLikeTheKernelAndTheSameEveryTime) {
                                  "signals_can_be_read_from_a_descriptor",
                                  "timers_send_signals_and_start_threads",
                                  "a_pid_namespace_has_its_own_ids_and_ends_with_its_first_process",
+                                 "the_first_process_of_a_namespace_can_crash",
                                  "a_file_lock_is_awaited",
                                  "asynchronous_writes_complete",
                                  "a_loop_around_a_poll_lets_others_run",
@@ -84,6 +85,10 @@ TEST_F(Simulator, BehavesLikeTheKernelAndTheSameEveryTime) {
 // Only virtual time guarantees that the read has blocked by then.
 TEST_F(Simulator, LetsABlockedReadKeepItsFileWhenTheDescriptorIsReused) {
   EXPECT_EQ(simulate_program("a_blocked_read_keeps_its_file").output, "exit status 0");
+}
+
+TEST_F(Simulator, FailsACallThatItCannotSimulateIfProgramsHaveAFallback) {
+  EXPECT_EQ(simulate_program("use_calls_that_have_a_fallback").output, "exit status 0");
 }
 
 TEST_F(Simulator, GivesASynchronousWriteTheDurationOfASync) {

@@ -193,6 +193,19 @@ def a_pid_namespace_has_its_own_ids_and_ends_with_its_first_process():
     assert child.stdout.read() == b""
 
 
+def the_first_process_of_a_namespace_can_crash():
+    for threads in "", "threading.Thread(target=time.sleep, args=[99]).start()":
+        crash = f"import ctypes, threading, time; {threads or 'pass'}; ctypes.string_at(0)"
+        assert subprocess.call(["unshare", "--fork", "--pid", sys.executable, "-ISc", crash]) == -signal.SIGSEGV
+
+
+def use_calls_that_have_a_fallback():
+    assert libc.syscall(9999) == -1 and ctypes.get_errno() == errno.ENOSYS
+    assert error_of(os.splice, os.pipe()[0], os.pipe()[1], 1) == errno.EINVAL
+    own_directory = os.open("/proc/self", os.O_RDONLY)
+    assert error_of(lambda: os.open("schedstat", os.O_RDONLY, dir_fd=own_directory)) == errno.ENOENT
+
+
 def a_file_lock_is_awaited():
     for lock in "flock", "lockf":
         file, (reader, writer) = open(lock, "w"), os.pipe()
