@@ -24,6 +24,7 @@
 #include "harness/cluster/nodes/start_log.h"
 #include "harness/cluster/probes/packet_recorder.h"
 #include "harness/cluster/probes/run_sampler.h"
+#include "harness/record/directory/coverage_environment.h"
 #include "harness/record/events/fault_event.h"
 #include "harness/record/events/inferred_leader.h"
 #include "harness/record/events/reason_for_end.h"
@@ -149,8 +150,9 @@ bool ClusterSession::start() {
                                     .firewall = options_.uses_firewall ? firewall_of(network_.get()) : "",
                                     .missing = missing}));
   if (network_) {
-    sampler_ =
-        std::make_unique<RunSampler>(network_->nodes(), options_.folder.path(), [this] { return recorder_.now(); });
+    sampler_ = std::make_unique<RunSampler>(
+        network_->nodes(), options_.folder.path(), [this] { return recorder_.now(); },
+        std::chrono::milliseconds(options_.is_search && !checks_need_samples() ? 100 : 25));
     if (wants_pcap) packets_ = std::make_unique<PacketRecorder>(network_->nodes());
   } else if (wants_pcap) {
     say("--pcap is ignored: packets cannot be recorded on remote hosts");
@@ -293,16 +295,24 @@ void ClusterSession::end_history() {
   recorder_.record(stage_event(stage::ended));
 }
 
-void ClusterSession::stop(bool saves_samples) {
+// They show when a line without a timestamp was logged: before a corruption, or before another node's event.
+bool ClusterSession::checks_need_samples() const {
+  return options_.corrupts_files || target_.raft_events;
+}
+
+void ClusterSession::stop() {
   if (const std::shared_ptr<Adapter>& adapter = target_.client.running) {
     for (const std::string& remark : adapter->remarks()) say(redacted(remark));
     redact_file(options_.folder.path() / "adapter.log");
   }
-  for (const nemesis::Node& node : cluster_.stop_all()) say(fmt::format("{} did not stop and was killed", node));
+  // Some servers take seconds to stop. A crash at the end of that is worth the wait in a part of the runs.
+  if (options_.is_search && *options_.plan.seed % 4 != 0 && std::getenv(coverage_variable) == nullptr) {
+    cluster_.stop_all(std::chrono::milliseconds(500));
+  } else {
+    for (const nemesis::Node& node : cluster_.stop_all()) say(fmt::format("{} did not stop and was killed", node));
+  }
   if (sampler_) sampler_->finish();
-  // The check needs them to place events without a timestamp.
-  if (sampler_ && (saves_samples || target_.raft_events))
-    write_file(options_.folder.path() / samples_file, sampler_->finish().to_csv());
+  if (sampler_ && checks_need_samples()) write_file(options_.folder.path() / samples_file, sampler_->finish().to_csv());
   add_versions_to_starts(options_.folder.path(), options_.target, options_.binary, options_.origin.build.version);
   rethrow_failures();
 }

@@ -60,6 +60,8 @@ struct SessionOptions {
   // Prints a line for the terminal, with its time; called from any thread.
   std::function<void(const std::string&)> print;
   const Hosts* hosts = nullptr;  // the machines of the nodes; nullptr: they run in the sandbox
+  bool corrupts_files = false;
+  bool is_search = false;  // one of many runs, so it saves time on samples and on stopping the nodes
 };
 
 class ClusterSession {
@@ -87,7 +89,7 @@ class ClusterSession {
   // Asks the nodes that serve again.
   void read_at_the_end(const std::vector<workloads::Operation>& reads, const ReadBackOptions& options);
   void end_history();
-  void stop(bool saves_samples = false);  // with them, the checks can tell which log lines precede a fault
+  void stop();
   // After stop(), if the run failed: writes samples.csv, and failure.pcap if it was requested.
   void save_observations(const RunDirectory& folder, const Results& results, const HistoryDigest& history);
 
@@ -116,6 +118,7 @@ class ClusterSession {
   void tell(const NodeRecovery& node);
   void node_exited(const NodeExit& exit);
   AskOptions ask_options() const;
+  bool checks_need_samples() const;
 
   const SessionOptions options_;
   mutable std::mutex cluster_failure_mutex_;

@@ -54,15 +54,18 @@ class SandboxedRun {
         branch_(run.branch),
         target_(with_setup(test_.target.target, plan_, run.setup)),
         display_(run.display),
-        session_({.plan = plan_,
-                  .target = target_,
-                  .binary = test_.build,
-                  .folder = working,
-                  .origin = run.origin,
-                  .mechanisms = run.setup.mechanisms,
-                  .uses_firewall = run.setup.uses_firewall,
-                  .print = [this](const std::string& line) { print(line); },
-                  .hosts = run.hosts.empty() ? nullptr : &run.hosts}) {}
+        session_(
+            {.plan = plan_,
+             .target = target_,
+             .binary = test_.build,
+             .folder = working,
+             .origin = run.origin,
+             .mechanisms = run.setup.mechanisms,
+             .uses_firewall = run.setup.uses_firewall,
+             .print = [this](const std::string& line) { print(line); },
+             .hosts = run.hosts.empty() ? nullptr : &run.hosts,
+             .corrupts_files = std::ranges::count(intent_of_test(test_).fault_kinds, nemesis::CorruptFile::name) > 0,
+             .is_search = script_.exploratory}) {}
 
   int run(const std::function<void()>& before_verdict) {
     test_cluster();
@@ -85,8 +88,7 @@ class SandboxedRun {
     if (!load_->verify(has_failed) && !has_failed) session_.recorder().record(stage_event(stage::failed));
     session_.end_history();
     enter("stopping");
-    session_.stop(/*saves_samples=*/std::ranges::count(intent_of_test(test_).fault_kinds, nemesis::CorruptFile::name) >
-                  0);
+    session_.stop();
   }
 
   void record_failed_assertions() {

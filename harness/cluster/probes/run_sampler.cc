@@ -10,7 +10,7 @@
 namespace ordeal::harness {
 
 RunSampler::RunSampler(const std::vector<SandboxNode>& nodes, const std::filesystem::path& run_directory,
-                       std::function<std::chrono::nanoseconds()> clock)
+                       std::function<std::chrono::nanoseconds()> clock, std::chrono::milliseconds interval)
     : clock_(std::move(clock)) {
   constexpr std::size_t most_nodes = 12;  // the number of links grows with the square
   std::vector<std::string> columns;
@@ -38,9 +38,9 @@ RunSampler::RunSampler(const std::vector<SandboxNode>& nodes, const std::filesys
   }
   samples_ = RunSamples(std::move(columns));
   sample();
-  thread_ = std::thread([this] {
+  thread_ = std::thread([this, interval] {
     for (bool is_last = false; !is_last; sample()) {
-      const auto next = std::chrono::steady_clock::now() + std::chrono::milliseconds(25);
+      const auto next = std::chrono::steady_clock::now() + interval;
       is_last = os::await_ready(finishing_.descriptor(), POLLIN, next);
     }
   });

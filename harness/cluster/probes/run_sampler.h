@@ -1,6 +1,6 @@
-// Samples the sizes of the nodes' logs and the packet counters of their links every 25 ms, on a thread of its own. The
-// cost of a sample does not depend on the load. Links are left out if there are more than 12 nodes, or if the kernel
-// lacks nf_tables. One thread at a time.
+// Samples the sizes of the nodes' logs and the packet counters of their links at an interval, on a thread of its own.
+// The cost of a sample does not depend on the load. Links are left out if there are more than 12 nodes, or if the
+// kernel lacks nf_tables. One thread at a time.
 
 #pragma once
 
@@ -19,7 +19,8 @@ namespace ordeal::harness {
 class RunSampler {
  public:
   RunSampler(const std::vector<SandboxNode>& nodes, const std::filesystem::path& run_directory,
-             std::function<std::chrono::nanoseconds()> clock);
+             std::function<std::chrono::nanoseconds()> clock,
+             std::chrono::milliseconds interval = std::chrono::milliseconds(25));
   ~RunSampler() { finish(); }
 
   const RunSamples& finish();  // the first call takes a last sample
