@@ -13,4 +13,7 @@ namespace ordeal::harness::generate {
 // A sentence with the key, what it enables and an example; empty: no single key enables anything.
 std::string best_addition(const Target& target, const std::vector<script::Scenario>& scenarios);
 
+// A few lines on what a search can reach and see on this target, and what it cannot.
+std::string describe_reach(const Target& target, const std::vector<script::Scenario>& scenarios);
+
 }  // namespace ordeal::harness::generate

@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "checker/phrases.h"
+#include "harness/batch/import/test_importer.h"
 #include "harness/cluster/adapter/adapter.h"
 #include "harness/cluster/nodes/bring_up.h"
 #include "harness/cluster/sandbox/isolation.h"
@@ -18,6 +19,7 @@
 #include "harness/record/results/exit_code.h"
 #include "harness/run/load/run_adapter.h"
 #include "harness/run/process/guarded_sandbox.h"
+#include "harness/spec/generate/best_addition.h"
 #include "harness/spec/plan/plan.h"
 #include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/loopback_section.h"
@@ -185,6 +187,8 @@ int check_target(const TargetCheck& check) {
     fmt::print("\nThe target passed the tests that ran. Skipped {}: {}.\n", counted(skipped.size(), "test"),
                for_terminal(fmt::to_string(fmt::join(skipped, ", "))));
   }
+  if (sends_requests(check.target))
+    fmt::print("\n{}", generate::describe_reach(check.target, load_shipped_scenarios(check.target)));
   return code;
 }
 
