@@ -96,9 +96,8 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, std::vector<Campai
   const Given file = keys.add("plan", a_string(), "Name or path of a [plan](plan.md)", {.shorthand = true});
   const Given scenario =
       keys.add("scenario", a_string(),
-               "Name or path of a [scenario](scenario.md); `all` for every shipped scenario; `random`, `theme` or "
-               "`storm` for generated "
-               "scenarios; `growth` for the search for [resource "
+               "Name or path of a [scenario](scenario.md); `all` for every shipped scenario; `random`, `theme`, "
+               "`storm` or `storage` for generated scenarios; `growth` for the search for [resource "
                "leaks](shipped-scenarios.md#growth-scenarios); `sweep` for the next run of a "
                "[sweep](../guides/sweeps.md#campaigns)");
   if (scenario)

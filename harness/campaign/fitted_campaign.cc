@@ -38,12 +38,6 @@ std::chrono::nanoseconds generated_timeout(const CampaignPlan& plan, const Targe
          4 * command_time_limit(target);
 }
 
-std::vector<script::Scenario> load_shipped_scenarios(const Target& target) {
-  std::vector<script::Scenario> all;
-  for (const std::string& name : shipped_scenarios()) all.push_back(read_scenario(name, target.name).parsed);
-  return all;
-}
-
 // Why nothing is left of a plan without what is ruled out in this way; empty: something is left.
 std::string why_ruled_out(const CampaignPlan& entry, const Capabilities& capabilities, Lack::Kind kind) {
   script::Script script{.settings = load_plan(entry.file, entry.set)};

@@ -256,7 +256,8 @@ Action declare_scenario(CLI::App& app) {
   app.add_option("NAME", *names,
                  "Shipped scenario names or file paths; or `all` (run every shipped scenario), `list` (list them), "
                  "`random` (generate a scenario from the seed), "
-                 "`theme` (generate a short race), `storm` (generate dense, overlapping faults), "
+                 "`theme` (generate a short race), `storm` (generate dense, overlapping faults), `storage` (generate "
+                 "many crashes during work on files), "
                  "`growth` (repeat random faults and look for resource leaks)")
       ->required();
   add_test_flags(app, *flags);

@@ -5,7 +5,8 @@ harness_library(spec
     generate/profile.cc generate/random_script.cc generate/run_source.cc
     generate/episodes/alternating_majorities.cc generate/episodes/faults.cc generate/episodes/generator.cc
     generate/episodes/grammar.cc generate/episodes/membership.cc generate/episodes/oracles.cc
-    generate/episodes/requests.cc generate/episodes/short_scripts.cc generate/episodes/storm.cc
+    generate/episodes/requests.cc generate/episodes/short_scripts.cc generate/episodes/storage.cc
+    generate/episodes/storm.cc
     generate/episodes/themes.cc
     generate/disturbance.cc generate/swept_script.cc
     plan/behaviors_section.cc plan/concrete_fault.cc plan/consistency_section.cc plan/event_section.cc

@@ -19,6 +19,13 @@ bool names_generator(const TestRequest& request) {
   return request.format == TestFormat::scenario && source_named(request.name).generate != nullptr;
 }
 
+bool forces_snapshot(const script::Script& script) {
+  return std::ranges::any_of(script.steps, [](const script::Step& step) {
+    const auto* bulk = std::get_if<script::Bulk>(&step.action);
+    return bulk != nullptr && bulk->forces_snapshot;
+  });
+}
+
 // --concurrency and --rate set keys that a scenario has under `load`.
 std::vector<std::string> scenario_overrides(const TestRequest& request, const script::Script& script) {
   std::vector<std::string> overrides = request.overrides;
@@ -56,6 +63,10 @@ const ScenarioFile& TestImporter::scenario_file(const std::string& name, const s
 TestImporter::Subject TestImporter::scenario_subject(const TestRequest& request) {
   require_abilities(subject(target_of(request), request.binary, /*may_measure=*/false).target.target);
   Subject tested = subject(target_of(request), request.binary, request.is_in_suite || names_generator(request));
+  if (const Target& target = tested.target.target;
+      !target.calibration && !names_generator(request) && target.activities.contains(snapshot_install_activity) &&
+      forces_snapshot(script::compile(scenario_file(request.name, target.name).parsed, target).script))
+    tested = subject(target_of(request), request.binary, /*may_measure=*/true);
   const bool is_on_hosts = std::ranges::any_of(request.overrides, [](auto& one) { return one.starts_with("hosts="); });
   if (request.deterministic || is_on_hosts || machine_gaps().empty()) return tested;
   if (names_generator(request) ||
@@ -78,6 +89,12 @@ script::Script TestImporter::preview(const TestRequest& request) {
       source_named(request.name).generate(request.seed.value(), {tested.target.target, {tested.gaps}});
   script.settings.name = request.name;  // as typed, so that scripts with an old name find their runs
   return script;
+}
+
+std::vector<script::Scenario> load_shipped_scenarios(const Target& target) {
+  std::vector<script::Scenario> all;
+  for (const std::string& name : shipped_scenarios()) all.push_back(read_scenario(name, target.name).parsed);
+  return all;
 }
 
 script::Names mutants_of(const TestRequest& request) {

@@ -58,6 +58,7 @@ class TestImporter {
 };
 
 std::vector<std::string> shipped_scenarios(const std::vector<std::string>& without = {});
+std::vector<script::Scenario> load_shipped_scenarios(const Target& target);
 script::Names mutants_of(const TestRequest& request);  // the builds that the test should detect
 std::string target_of(const TestRequest& request);     // a name or a path
 

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <utility>
 
+#include "harness/spec/plan/consistency_section.h"
 #include "harness/spec/plan/open_choices.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/script/scenario.h"
@@ -81,6 +82,26 @@ class ProfileChooser {
     choose_knobs();
     choose_timing(/*is_slow=*/true);
     choose_load();
+    return std::move(profile_);
+  }
+
+  Profile choose_for_storage() && {
+    profile_.tests_storage = true;
+    const bool installs = focuses_on({snapshot_transfer});
+    settings_.nodes = std::clamp(installs || !one_in(3) ? 3 : 1, target_.nodes.least, target_.nodes.most);
+    profile_.failures = {Failure::kill};
+    include(profile_.failures, Failure::power_failure, 1, {nemesis::PowerFailureSpec{}});
+    include(profile_.degradations, Degradation::slow_disk, 1, {nemesis::SlowDiskSpec{}});
+    profile_.has_disk_faults = profile_.has(Failure::power_failure);
+    choose_features(/*keeps_defaults=*/false);
+    settings_.knobs.erase("snapshots");
+    if (focuses_on({snapshot_save, snapshot_transfer})) set_knob_if_defined("snapshots", "often");
+    if (focuses_on({snapshot_save})) set_knob_if_defined("snapshots", "always");
+    choose_timing(/*is_slow=*/false);
+    choose_load();
+    if (focuses_on({action, snapshot_transfer}) && (installs ? !one_in(4) : one_in(2))) prefer_watchers();
+    const double episodes = !installs ? 16 : snapshot_lag(target_) > most_simulated_writes ? 2 : 4;
+    scale_.episodes = static_cast<std::uint64_t>(std::ceil(episodes / profile_.pace.slowdown));
     return std::move(profile_);
   }
 
@@ -251,6 +272,19 @@ class ProfileChooser {
     profile_.read_modes = read_modes_of(workloads::RegisterSpec{.read = "any"}, target_.client);
   }
 
+  // An adapter knows only the plain form of a watch.
+  void prefer_watchers() {
+    workloads::WatchSpec watch{.watchers = 4 * settings_.nodes};
+    if (!capabilities_.can(LoadNeed{watch}) || allows_stale_reads(target_, "linearizable")) return;
+    if (target_.client.kind != ClientKind::adapter) watch.other_revisions = one_in(4) ? 0 : 40;
+    if (target_.client.kind == ClientKind::etcd_v3) watch.progress = one_in(3) ? 50 : 0;
+    for (const std::string& check : workloads::own_checks_of(settings_.workload)) std::erase(settings_.checks, check);
+    settings_.checks.emplace(settings_.checks.begin(), watch.check);
+    settings_.workload = watch;
+    settings_.clients = 2 * watch.watchers;
+    settings_.rate = profile_.pace.limit_rate(100);
+  }
+
   void choose_age() {
     const bool lives_long = scale_.batch_bytes <= mebibyte && one_in(40);
     std::uint64_t episodes = lives_long ? log_uniform(random_, 50, 400) : log_uniform(random_, 3, 6);
@@ -311,6 +345,10 @@ Profile choose_profile(const Theme& theme, const Capabilities& capabilities, nem
 
 Profile storm_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random) {
   return ProfileChooser(focus, capabilities, random).choose_for_storm();
+}
+
+Profile storage_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random) {
+  return ProfileChooser(focus, capabilities, random).choose_for_storage();
 }
 
 Profile swept_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random) {

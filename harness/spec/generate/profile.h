@@ -85,6 +85,7 @@ struct Profile {
   Activity focus = Activity::replication;  // most episodes begin with it, and the settings suit it
   const Theme* theme = nullptr;            // replaces the grammar
   bool is_storm = false;                   // storms replace the grammar
+  bool tests_storage = false;              // likewise
   bool is_swept = false;                   // the sweep adds all interruptions
   Scale scale;
   std::vector<Failure> failures;  // never empty; the more frequent ones are repeated
@@ -106,6 +107,7 @@ struct Profile {
 Profile choose_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
 Profile choose_profile(const Theme& theme, const Capabilities& capabilities, nemesis::Draw& random);
 Profile storm_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
+Profile storage_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
 Profile swept_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
 
 // min <= result <= max, with every doubling equally likely. Returns `max` if that is smaller than `min`.

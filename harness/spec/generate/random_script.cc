@@ -32,7 +32,10 @@ script::Script script_with(const Profile& profile, std::uint64_t seed, const Cap
   const std::string_view focus = profile.theme != nullptr ? profile.theme->name : name_of(profile.focus);
   script::Script generated{.settings = profile.settings,
                            .description = fmt::format("Generated {} focused on {}; seed {}",
-                                                      profile.is_storm ? "storm" : "scenario", focus, seed),
+                                                      profile.tests_storage ? "storage test"
+                                                      : profile.is_storm    ? "storm"
+                                                                            : "scenario",
+                                                      focus, seed),
                            .has_load = true,
                            .exploratory = true,
                            .steps = Generator(profile, capabilities, random).generate()};
@@ -56,6 +59,18 @@ script::Script theme_script(std::uint64_t seed, const Capabilities& capabilities
   if (themes.empty()) return random_script(seed, capabilities);
   nemesis::Draw random(seed);
   return script_with(choose_profile(*themes[seed % themes.size()], capabilities, random), seed, capabilities, random);
+}
+
+script::Script storage_script(std::uint64_t seed, const Capabilities& capabilities) {
+  using enum Activity;
+  if (!capabilities.can({nemesis::KillSpec{}})) return storm_script(seed, capabilities);
+  std::vector activities{action, snapshot_transfer, replication, action, snapshot_transfer,
+                         action, snapshot_save,     replication};
+  if (std::ranges::count(supported_activities(capabilities), action) == 0) std::erase(activities, action);
+  if (capabilities.target.nodes.most < 3) std::erase(activities, snapshot_transfer);
+  nemesis::Draw random(seed);
+  return script_with(storage_profile(activities[seed % activities.size()], capabilities, random), seed, capabilities,
+                     random);
 }
 
 script::Script storm_script(std::uint64_t seed, const Capabilities& capabilities) {

@@ -36,6 +36,8 @@ script::Script random_script(std::uint64_t seed, const Capabilities& capabilitie
 script::Script theme_script(std::uint64_t seed, const Capabilities& capabilities);
 // Storms (episodes/storm.cc), with the settings for each activity in turn.
 script::Script storm_script(std::uint64_t seed, const Capabilities& capabilities);
+// Many crashes in the nodes' work on their files (episodes/storage.cc). A target that cannot restart gets a storm.
+script::Script storage_script(std::uint64_t seed, const Capabilities& capabilities);
 
 // Removes the requests where ordeal sends none. The test commands get a moment wherever a response was awaited.
 script::Script for_load_of(const Capabilities& capabilities, script::Script generated);

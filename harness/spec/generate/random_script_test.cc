@@ -81,6 +81,30 @@ TEST(RandomScript, RespectsTheSizeStorageAndExclusionsThatATargetDeclares) {
   }
 }
 
+TEST(StorageScript, IsSupportedByEveryTargetWithALeader) {
+  for (const std::string& name : yaml_files(std::filesystem::path(ORDEAL_CONFIGS) / "targets")) {
+    const Target target = load_target(name, ORDEAL_CONFIGS);
+    for (std::uint64_t seed = 0; target.leader && seed < (name == "etcd" ? 80U : 8U); ++seed) {
+      SCOPED_TRACE(name + ", seed " + std::to_string(seed));
+      const Script script = generate::storage_script(seed, target);
+      EXPECT_TRUE(is_well_formed(script));
+      EXPECT_THAT(compile({script}, target).unsupported, IsEmpty());
+      if (name == "etcd") {
+        EXPECT_EQ(parse_scenario(to_yaml(script), "random.yaml", name).script.steps, script.steps);
+      }
+    }
+  }
+}
+
+TEST(DescribeReach, NamesWhatTheTargetCannotProveOrShow) {
+  Target target = load_target("raftd", ORDEAL_CONFIGS);
+  EXPECT_THAT(generate::describe_reach(target, {}), ::testing::Not(HasSubstr("cannot know")));
+  target.activities.clear();
+  EXPECT_THAT(generate::describe_reach(target, {}),
+              ::testing::AllOf(HasSubstr("reaches: snapshot-save, snapshot-transfer"),
+                               HasSubstr("cannot see: Raft events"), HasSubstr("activities: {")));
+}
+
 TEST(BestAddition, IsTheMissingKeyThatEnablesTheMost) {
   Target target = load_target("raftd", ORDEAL_CONFIGS);
   EXPECT_EQ(generate::best_addition(target, {}), "");

@@ -13,6 +13,8 @@ std::span<const RunSource> run_sources() {
       {"random", "Generate a scenario from the seed", generate::random_script, /*is_search=*/true},
       {"theme", "Generate a short race from the seed", generate::theme_script, /*is_search=*/true},
       {"storm", "Generate dense, overlapping faults from the seed", generate::storm_script, /*is_search=*/true},
+      {"storage", "Generate many crashes during syncs, snapshots and maintenance", generate::storage_script,
+       /*is_search=*/true},
       {.name = "growth",
        .description = "Repeat random faults and look for resource leaks",
        .generate = generate::growth_script,

@@ -16,10 +16,12 @@ std::vector<script::Step> Generator::generate() && {
   if (is_mostly_idle()) switch_load(false);
   await_leader();
   commit();
-  if (profile_.theme == nullptr) fill_state();
+  if (profile_.theme == nullptr && !profile_.tests_storage) fill_state();
   for (std::uint64_t left = profile_.scale.episodes; left > 0 && steps().size() < max_steps; --left) {
     const std::size_t earlier_requests = in_flight_.size();
-    if (profile_.is_storm) {
+    if (profile_.tests_storage) {
+      storage_round();
+    } else if (profile_.is_storm) {
       storm_round();
       if (profile_.scale.state_bytes > 0) episode(profile_.focus);  // a move rarely falls within a transfer of data
     } else if (profile_.theme != nullptr && largest_minority() > 0) {

@@ -66,6 +66,7 @@ class Generator : Builder {
   void perform(Activity activity);
   void replicate(Activity activity);
   void elect();
+  Heal some_action(const std::string& node);
   void start_action(const std::string& node);
   void run_action();
   void transfer_leadership();
@@ -112,6 +113,15 @@ class Generator : Builder {
   void rejoin(const Storm& storm, const std::string& deposed);
   void find_storm_leader(const Storm& storm, bool is_new);
   void make_move(const Storm& storm, Move move);
+
+  // Storage (storage.cc)
+
+  void storage_round();
+  void change_few_keys();
+  void crash_at_file_operation(const Names& victims, Activity activity, const std::function<void()>& start);
+  void crash_during_writes(const std::string& subject);
+  void slow_down_disks(const Names& nodes);
+  void disturb_installation(const std::string& subject);
 
   // Faults (faults.cc)
 

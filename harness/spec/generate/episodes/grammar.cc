@@ -213,13 +213,17 @@ void Generator::elect() {
   run({Activity::election, subject, [] {}, ask_both_leaders});
 }
 
-void Generator::start_action(const std::string& node) {
+Heal Generator::some_action(const std::string& node) {
   const auto& [action, declared] =
       *std::next(target_.actions.begin(), static_cast<std::ptrdiff_t>(random_.below(target_.actions.size())));
+  return add_named('f', {.fault = nemesis::NamedAction{{}, action},
+                         .nodes = declared.role.empty() ? Names{node} : Names(),
+                         .seed = declared.points ? random_.next_seed() : 0});
+}
+
+void Generator::start_action(const std::string& node) {
   send(leader_, Op::write, fresh_key());
-  degradations_.push_back(add_named('f', {.fault = nemesis::NamedAction{{}, action},
-                                          .nodes = declared.role.empty() ? Names{node} : Names(),
-                                          .seed = declared.points ? random_.next_seed() : 0}));
+  degradations_.push_back(some_action(node));
 }
 
 void Generator::run_action() {

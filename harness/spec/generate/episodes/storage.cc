@@ -1,0 +1,129 @@
+// Interrupts a node's work on its files, many times in one run.
+//
+// A sweep tries each file operation in a run of its own, which a short campaign cannot afford. Here one run takes a
+// dozen samples, and compares the members' keys and revisions after each, before a snapshot can repair them:
+//
+//   invoke: {at: L, key: a, write: 7}
+//   save-state: [L, F, G]
+//   kill: {as: f1, nodes: F, when: {synced: 3, at: F}}
+//   action: {as: f2, nodes: F, name: compact}
+//   heal: [f2, f1]
+//   same-state: [L, F, G]
+
+#include <array>
+
+#include "harness/spec/generate/episodes/generator.h"
+#include "harness/spec/plan/consistency_section.h"
+
+namespace ordeal::harness::generate {
+
+using namespace std::chrono_literals;
+
+void Generator::storage_round() {
+  // A leader may keep its log for a while after it has sent a snapshot.
+  if (profile_.focus == Activity::snapshot_transfer && !suspect_.empty()) {
+    restart({leader_});
+    await_leader();
+  }
+  const std::string subject = suspect_ =
+      random_.one_of(profile_.focus == Activity::snapshot_transfer ? followers() : voters_);
+  if (profile_.focus == Activity::snapshot_transfer) return disturb_installation(subject);
+  // New writes hide a revision that has gone back, but only the load has watchers.
+  if (one_in(3)) switch_load(one_in(2));
+  change_few_keys();
+  add(script::CompareState{voters_, /*is_baseline=*/true});
+  if (profile_.focus == Activity::action) {
+    crash_at_file_operation({subject}, Activity::action, [&] { degradations_.push_back(some_action(subject)); });
+  } else {
+    crash_during_writes(subject);
+  }
+  heal_everything();
+  await_leader();
+  add(script::CompareState{voters_});
+}
+
+// With few keys, maintenance is short, and a random point is more often one of its last.
+void Generator::change_few_keys() {
+  const std::string key(1, random_.one_of(std::array{'x', 'y', 'z'}));
+  for (std::uint64_t left = up_to(4); left > 0; --left) invoke(leader_, Op::write, key);
+  if (!can_delete(target_) || allows_stale_reads(target_, "linearizable") || one_in(2)) return;
+  script::Call removal = call(leader_, Op::write, key);
+  removal.value = {};
+  add(script::Invoke{removal, any_outcome()});
+}
+
+void Generator::crash_at_file_operation(const Names& victims, Activity activity, const std::function<void()>& start) {
+  using enum nemesis::EventKind;
+  nemesis::Event event{.kind = random_.one_of(std::array{fsync, synced, synced, file_operation}),
+                       .at = nemesis::Place::named,
+                       .node = victims.front()};
+  event.count = one_in(2) ? random_.between(1, 24) : static_cast<std::int64_t>(up_to(6));
+  const nemesis::Trigger point{.events = {event},
+                               .within = (activity == Activity::snapshot_transfer ? 3s : 400ms) + 4 * lag_};
+  const bool sees_files = profile_.has_disk_faults && capabilities_.can(point);
+  if (!sees_files) {
+    start();
+    wait(1ms, 100ms);
+  }
+  absences_.push_back(fail(victims, one_in(2) ? Failure::kill : profile_.failures.back()));
+  interrupt(name_of(activity), sees_files ? std::optional(point) : std::nullopt);
+  if (!sees_files) return;
+  const script::FaultInjected crash{absences_.back().fault.names.front()};
+  start();
+  add(script::Await{crash, point.within, /*may_not_happen=*/true});
+}
+
+void Generator::crash_during_writes(const std::string& subject) {
+  const Names victims = one_in(4) ? joined({subject}, voters_) : Names{subject};
+  if (profile_.focus == Activity::replication && one_in(3)) {  // just after a response, which may have overtaken a sync
+    slow_down_disks(victims);
+    for (std::uint64_t left = up_to(3); left > 0; --left) invoke(leader_, Op::write, fresh_key());
+    return absences_.push_back({victims, crash(victims)});
+  }
+  script::Bulk bulk{.at = leader_,
+                    .count = 1000,
+                    .keys = 32,
+                    .concurrency = log_uniform(random_, 4, 64),
+                    .within = 150ms,
+                    .waits = false};
+  bulk.timeout = profile_.pace.request_timeout(300ms);
+  crash_at_file_operation(victims, profile_.focus, [&] { add(bulk); });
+}
+
+void Generator::slow_down_disks(const Names& nodes) {
+  if (profile_.degradations.empty()) return;
+  lag_ = milliseconds(log_uniform(random_, 8, 64));
+  degradations_.push_back(inject(nemesis::SlowDisk{{}, lag_}, nodes));
+}
+
+// A snapshot replaces the state under everything that uses it: watchers, reads and the node's own maintenance.
+void Generator::disturb_installation(const std::string& subject) {
+  absences_.push_back(fail({subject}, one_in(4) ? Failure::kill : Failure::partition));
+  const Heal absence = absences_.back().fault;
+  await_leader();
+  script::Bulk missed{.at = leader_, .count = 128, .keys = 32, .concurrency = 16, .forces_snapshot = true};
+  missed.timeout = profile_.pace.request_timeout(missed.timeout);
+  add(missed);
+  absences_.pop_back();
+  if (one_in(2)) slow_down_disks({subject});
+  const script::Await installation{script::LogLine{subject, snapshot_install_activity, /*is_activity=*/true},
+                                   5s + timeouts(300)};
+  if (one_in(4)) {
+    crash_at_file_operation({subject}, Activity::snapshot_transfer, [&] { heal(absence); });
+  } else {
+    heal(absence);
+    if (target_.activities.contains(snapshot_install_activity)) add(installation);
+    const bool has_actions = std::ranges::count(supported_activities(capabilities_), Activity::action) > 0;
+    for (int left = has_actions && !one_in(3) ? 3 : 0; left > 0; --left) heal(some_action(subject));
+  }
+  heal_everything();
+  await_leader();
+  require_catch_up();
+  wait(300ms, 600ms);  // for the watchers
+  add(script::CompareState{voters_, /*is_baseline=*/true});
+  if (one_in(2)) restart({subject});
+  await_leader();
+  add(script::CompareState{voters_});
+}
+
+}  // namespace ordeal::harness::generate
