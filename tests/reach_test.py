@@ -29,12 +29,9 @@ class Snapshots(Project):
 
 class Benchmark(Project):
     def test_a_bug_is_shown_only_by_a_failure_with_its_signature(self):
-        (self.root / "toy-1").mkdir()
-        (self.root / "toy-1/server").symlink_to(self.root / "launch")
-        (self.root / "toy-1/traits.txt").write_text("forgets")
-        (self.root / "toy-1/primary_store.py").symlink_to(self.root / "primary_store.py")
+        self.build("forgets")
         (self.root / "bugs.toml").write_text(f"""
-            systems.toy = {{target = "{self.root}/target.yaml", go-package = ""}}
+            systems.toy = {{target = "{self.root}/target.yaml", build = "true"}}
             bugs.toy-loss = {{release = "1", effect = "e", state = [], failure = "lost|changed", run = ["power"]}}
             bugs.toy-other = {{release = "1", effect = "e", state = ["power-failure", "x"], failure = "^never"}}""")
         table = subprocess.check_output(

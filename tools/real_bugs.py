@@ -45,15 +45,15 @@ class Bug:
         return f"| {self.name} | {self.release} | {self.effect} | {state} | {shown} |"
 
 
-def build(package: str, release: str, directory: Path) -> Path:
-    """`go install` rejects these modules for their `replace` directives, so an empty module requires them."""
-    binary = directory / "server"
-    if not binary.exists():
+def build(system: dict[str, str], release: str, directory: Path, ordeal: str) -> list[str]:
+    """Returns the flags that select the release."""
+    if not (directory / "built").exists():
         directory.mkdir(parents=True, exist_ok=True)
-        (directory / "go.mod").write_text("module release\n")
-        for command in ["get", f"{package}@v{release}"], ["build", "-mod=mod", "-o", binary.name, package]:
-            subprocess.run(["go", *command], cwd=directory, env={**os.environ, "CGO_ENABLED": "0"}, check=True)
-    return binary
+        subprocess.run(["sh", "-euc", system["build"]], cwd=directory, stdout=sys.stderr, check=True,
+                       env={**os.environ, "RELEASE": release, "ORDEAL": ordeal})
+        (directory / "built").touch()
+    binary = [f"--binary={directory / system['binary']}"] if "binary" in system else []
+    return [f"--target={system['target']}", *binary]
 
 
 def note_failures(store: Path, seen: set[Path], bugs: list[Bug], elapsed: float) -> None:
@@ -73,13 +73,14 @@ def reached_states(summary: dict[str, Any]) -> set[str]:
             {fault["name"].split()[0] for fault in summary["faults"] if fault["with_effect"]})
 
 
-def search(arguments: argparse.Namespace, target: str, binary: Path, bugs: list[Bug]) -> None:
-    store = binary.parent / f"store-{time.strftime('%Y%m%dT%H%M%S')}"
-    command = [arguments.ordeal, "campaign", "general", "--target", target, "--binary", str(binary), "--budget",
-               arguments.budget, "--seed", str(arguments.seed), "--explain", "no", "--store", str(store)]
+def search(arguments: argparse.Namespace, flags: list[str], directory: Path, bugs: list[Bug]) -> None:
+    store = directory / f"store-{time.strftime('%Y%m%dT%H%M%S')}"
+    command = [arguments.ordeal, "campaign", "general", *flags, f"--budget={arguments.budget}",
+               f"--seed={arguments.seed}", "--explain=no", f"--store={store}"]
     store.mkdir()
     began, seen = time.monotonic(), set[Path]()
-    with (store / "output.log").open("w") as output, subprocess.Popen(command, stdout=output, stderr=output) as campaign:
+    with ((store / "output.log").open("w") as output,
+          subprocess.Popen(command, cwd=directory, stdout=output, stderr=output) as campaign):
         while campaign.poll() is None and not all(bug.shown_by for bug in bugs):
             time.sleep(1)
             note_failures(store, seen, bugs, time.monotonic() - began)
@@ -101,7 +102,7 @@ def main() -> None:
     parser.add_argument("bugs", nargs="*", help="prefixes of names, such as etcd or nats-6888 (default: all)")
     parser.add_argument("--budget", default="10m", help="for each release (default: %(default)s)")
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--ordeal", default=str(ROOT / "build/release/bin/ordeal"))
+    parser.add_argument("--ordeal", type=os.path.abspath, default=str(ROOT / "build/release/bin/ordeal"))
     parser.add_argument("--catalogue", type=Path, default=Path(__file__).with_suffix(".toml"))
     parser.add_argument("--directory", type=Path, default=ROOT / "build/real-bugs", help="for the builds and the runs")
     arguments = parser.parse_args()
@@ -114,9 +115,8 @@ def main() -> None:
         by_release[bug.name.partition("-")[0], bug.release].append(bug)
     print("| Bug | Release | Effect | State | Failure shown |\n|---|---|---|---|---|", flush=True)
     for (name, release), of_release in by_release.items():
-        system = catalogue["systems"][name]
-        binary = build(system["go-package"], release, arguments.directory.resolve() / f"{name}-{release}")
-        search(arguments, system["target"], binary, of_release)
+        directory = arguments.directory.resolve() / f"{name}-{release}"
+        search(arguments, build(catalogue["systems"][name], release, directory, arguments.ordeal), directory, of_release)
     print(f"\n{sum(bug.shown_by is not None for bug in bugs)} of {len(bugs)} bugs were shown.")
 
 
