@@ -27,6 +27,7 @@ std::shared_ptr<Poller::Watch> watch_epoll(Machine& machine, Process& process, i
   os::Descriptor copy = process.duplicate(descriptor);
   if (!copy.is_open()) return nullptr;
   const auto wake_waiters = [&machine, &process, descriptor](std::uint32_t) {
+    if (machine.poller.reports_echoes()) return;
     for (Thread* thread : process.threads) {
       if (thread->call && thread->call->epoll && thread->int_argument(0) == descriptor) machine.wake(*thread);
     }

@@ -30,9 +30,10 @@ void Poller::Watch::update(int operation) const {
 
 void Poller::dispatch() {
   std::array<epoll_event, 64> events;
-  for (must_look_ = true; must_look_;) {
+  for (look_again(); must_look_;) {
+    reports_echoes_ = !has_news_;
     const int count = std::max(0, ::epoll_wait(epoll_.get(), events.data(), events.size(), 0));
-    must_look_ = count == std::ssize(events);
+    must_look_ = has_news_ = count == std::ssize(events);
     for (const epoll_event& event : std::span(events).first(static_cast<std::size_t>(count))) {
       const auto found = handlers_.find(std::uint64_t{event.data.u64});
       if (found != handlers_.end()) Handler{found->second}(event.events);

@@ -38,11 +38,15 @@ class Poller {
 
   void dispatch();  // until no event is left; never blocks
   // A handler that reads, writes or closes a descriptor must call this, since it may have caused more events.
-  void look_again() { must_look_ = true; }
+  void look_again() { must_look_ = has_news_ = true; }
+  // Reading from a Unix socket reports EPOLLOUT to its peer, even if that was writable before. TCP does not. A handler
+  // that causes only such an echo calls this instead. The echo need not wake a thread; its next event brings it along.
+  void expect_echo() { must_look_ = true; }
+  bool reports_echoes() const { return reports_echoes_; }  // and nothing else
 
  private:
   const os::Descriptor epoll_{::epoll_create1(EPOLL_CLOEXEC)};
-  bool must_look_ = false;
+  bool must_look_ = false, has_news_ = false, reports_echoes_ = false;
   std::uint64_t watches_ = 0;
   std::unordered_map<std::uint64_t, Handler> handlers_;
 };

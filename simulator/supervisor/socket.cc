@@ -34,7 +34,7 @@ void require_socket(bool succeeded) {
 }  // namespace
 
 Socket::Socket(Machine& machine, const Process& creator, int descriptor, ino_t inode, os::Descriptor our_end)
-    : host(*creator.host), machine_(machine), descriptor_(descriptor), inode_(inode) {
+    : host(*creator.host), machine_(machine), creator_(creator.id), descriptor_(descriptor), inode_(inode) {
   end_.emplace(machine.poller, std::move(our_end), output_events, [this](std::uint32_t events) { on_event(events); });
 }
 
@@ -123,13 +123,25 @@ void Socket::add_random_bytes() {
 
 void Socket::on_event(std::uint32_t events) {
   const std::shared_ptr<Socket> alive = shared_from_this();
-  machine_.poller.look_again();
   const bool is_open = connection_ && connection_->state() == Connection::State::open;
+  const bool only_reads =
+      events == EPOLLIN && is_open && !ends_after_output_ && !connection_->at_end() && connection_->readable().empty();
+  only_reads&& is_writable() ? machine_.poller.expect_echo() : machine_.poller.look_again();
   if ((events & EPOLLHUP) != 0 && !is_open) return close(/*as_reset=*/false);
   if (random_) return add_random_bytes();
   has_output_ |= (events & output_events) != 0;
   has_shut_down_ |= (events & EPOLLRDHUP) != 0;
   pump();
+}
+
+// Whether the program has room to write, so that it waits for none. False if the socket has moved to another
+// descriptor.
+bool Socket::is_writable() const {
+  const auto creator = machine_.processes.find(creator_);
+  if (creator == machine_.processes.end()) return false;
+  const os::Descriptor their_end = creator->second->duplicate(descriptor_);
+  pollfd state{their_end.get(), POLLOUT, 0};
+  return inode_of_socket(their_end) == inode_ && ::poll(&state, 1, 0) > 0;
 }
 
 void Socket::pump() {
@@ -185,6 +197,7 @@ os::Descriptor Socket::find_their_end() const {
 }
 
 void Socket::close(bool as_reset) {
+  machine_.poller.look_again();
   if (as_reset && end_) send_now(find_their_end().get(), "r");
   end_.reset();
   if (connection_) connection_->abort();

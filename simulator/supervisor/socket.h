@@ -51,6 +51,7 @@ class Socket : public std::enable_shared_from_this<Socket> {
   void make_unwritable(const os::Descriptor& their_end);
   os::Descriptor find_their_end() const;
   void on_event(std::uint32_t events);
+  bool is_writable() const;
   void pump();
   void deliver_to_program();
   void take_from_program();
@@ -58,6 +59,7 @@ class Socket : public std::enable_shared_from_this<Socket> {
   void close(bool as_reset);
 
   Machine& machine_;
+  const pid_t creator_;
   const int descriptor_;  // in the creator
   const ino_t inode_;
   std::optional<Poller::Watch> end_;  // nullopt: closed

@@ -65,6 +65,7 @@ TEST_F(Simulator, BehavesLikeTheKernelAndTheSameEveryTime) {
                                  "a_pid_namespace_has_its_own_ids_and_ends_with_its_first_process",
                                  "the_first_process_of_a_namespace_can_crash",
                                  "a_file_lock_is_awaited",
+                                 "only_a_full_socket_wakes_its_writer",
                                  "asynchronous_writes_complete",
                                  "a_loop_around_a_poll_lets_others_run",
                                  "listeners_share_a_port",

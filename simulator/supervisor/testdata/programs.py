@@ -200,6 +200,7 @@ def the_first_process_of_a_namespace_can_crash():
 
 
 def use_calls_that_have_a_fallback():
+    assert len(socket.getaddrinfo("localhost", 7100)) > 1  # sorts them by connecting a UDP socket to each
     assert libc.syscall(9999) == -1 and ctypes.get_errno() == errno.ENOSYS
     assert error_of(os.splice, os.pipe()[0], os.pipe()[1], 1) == errno.EINVAL
     own_directory = os.open("/proc/self", os.O_RDONLY)
@@ -238,6 +239,25 @@ def a_loop_around_a_poll_lets_others_run():
         later(os.write, writer, b"x")
         while not poller.poll(0):
             pass
+
+
+def only_a_full_socket_wakes_its_writer():
+    listener = socket.create_server(("", 7000))
+    writer, poller = socket.create_connection(("127.0.0.1", 7000)), select.epoll()
+    reader = listener.accept()[0]
+    writer.setblocking(False)
+    poller.register(writer, select.EPOLLOUT | select.EPOLLET)
+    assert poller.poll(1)
+    later(writer.send, b"x")
+    began = time.monotonic()
+    poller.poll(0.5)
+    assert time.monotonic() - began > 0.4
+    later(lambda: all(iter(lambda: reader.recv(1 << 20), b"")))
+    for _ in range(30_000):
+        while error_of(writer.send, b"x") == errno.EAGAIN:
+            began = time.monotonic()
+            assert poller.poll(9) and time.monotonic() - began < 8
+    writer.close()
 
 
 def listeners_share_a_port():
