@@ -9,6 +9,7 @@
 
 #include "harness/cluster/builds/find_binary.h"
 #include "harness/cluster/builds/image.h"
+#include "harness/cluster/builds/version.h"
 #include "harness/cluster/sandbox/isolation.h"
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/schema/config_error.h"
@@ -60,6 +61,7 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
   for (const OwnImage& image : own_images(target)) load_image(image.path, image.spec);  // unpacks it before the run
   const nemesis::NemesisSpec faults = possible_faults(script);
   NodeSetup setup{.binaries = {binary}, .arguments = script.arguments, .join_arguments = script.join_arguments};
+  setup.version = version_of(target, binary);
   if (tests_listed_group(target) && !script::addresses_all_nodes(script, target))
     setup.group_size = script.settings.nodes;
   for (const Mechanism mechanism : {Mechanism::clocks, Mechanism::disks, Mechanism::packets, Mechanism::reads}) {

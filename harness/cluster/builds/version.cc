@@ -120,9 +120,13 @@ void require_version(const Target& target, const std::filesystem::path& binary) 
                                 target.install_hint.empty() ? "install a newer version" : target.install_hint));
 }
 
+std::string version_of(const Target& target, const std::filesystem::path& binary) {
+  return target.version ? ask_version(target, binary).version : "";
+}
+
 Build build_of(const Target& target, const std::filesystem::path& binary) {
   Build build{.program = std::filesystem::absolute(binary).string()};
-  if (target.version) build.version = ask_version(target, binary).version;
+  build.version = version_of(target, binary);
   if (target.image && target.build.empty()) {
     build.sha256 = load_image(binary, *target.image).sha256;
     return build;

@@ -18,6 +18,8 @@ bool is_older(std::string_view version, std::string_view than);
 // version is too old or unknown. Does nothing if the target demands no version.
 void require_version(const Target& target, const std::filesystem::path& binary);
 
+std::string version_of(const Target& target, const std::filesystem::path& binary);  // empty: unknown
+
 // Describes the program as it is installed now.
 Build build_of(const Target& target, const std::filesystem::path& binary);
 

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "harness/cluster/builds/build_files.h"
+#include "harness/cluster/hosts/node_setup.h"
 #include "harness/record/testing/temporary_directory.h"
 #include "harness/spec/testing/refusal.h"
 
@@ -93,6 +94,16 @@ TEST(BuildFiles, AreTheCodeThatAnInterpreterRuns) {
 TEST(Version, ThatIsNotToldIsRefused) {
   EXPECT_THAT(refusal("echo hello", "1"), HasSubstr(R"(printed no version that matches version (\S+): hello)"));
   EXPECT_THAT(refusal("echo broken; exit 7", "1"), HasSubstr("exit status 7: broken"));
+}
+
+TEST(Version, SelectsTheSpellingOfAKnob) {
+  Target target;
+  target.knobs["size"]["small"] = {.arguments = {"--old"}, .since = {{"3.6", {"--new"}}, {"3.10", {"--newest"}}}};
+  Plan plan;
+  plan.knobs = {{"size", "small"}};
+  for (const auto& [version, flag] :
+       {std::pair("", "--old"), {"3.5.30", "--old"}, {"3.6.0", "--new"}, {"4", "--newest"}})
+    EXPECT_EQ(with_setup(target, plan, {.version = version}).command, std::vector<std::string>{flag}) << version;
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <boost/json/value_to.hpp>
 #include <utility>
 
+#include "harness/cluster/builds/version.h"
 #include "harness/spec/plan/open_choices.h"
 
 namespace ordeal::harness {
@@ -14,6 +15,15 @@ Target with_setup(Target target, const Plan& plan, const NodeSetup& setup) {
   if (target.members) append(target.members->join, setup.join_arguments);
   if (target.groups) target.groups->seed = plan.seed.value_or(0);
   if (target.groups && setup.group_size > 0) target.groups->size = setup.group_size;
+  for (auto& [knob, choices] : target.knobs) {
+    for (auto& [name, choice] : choices) {
+      std::string newest;
+      for (const auto& [version, arguments] : choice.since) {
+        if (!is_older(setup.version, version) && is_older(newest, version)) newest = version;
+      }
+      if (!newest.empty()) choice.arguments = choice.since.at(newest);
+    }
+  }
   return with_knobs(std::move(target), plan, "plan");
 }
 
@@ -22,6 +32,7 @@ boost::json::value to_json(const NodeSetup& setup) {
   boost::json::array mechanisms;
   for (const nemesis::Mechanism mechanism : setup.mechanisms) mechanisms.push_back(static_cast<int>(mechanism));
   return {{"mechanisms", mechanisms},
+          {"version", setup.version},
           {"firewall", setup.uses_firewall},
           {"arguments", boost::json::value_from(setup.arguments)},
           {"join", boost::json::value_from(setup.join_arguments)}};
@@ -30,7 +41,8 @@ boost::json::value to_json(const NodeSetup& setup) {
 NodeSetup node_setup_of(const boost::json::value& json) {
   NodeSetup setup{.uses_firewall = json.at("firewall").as_bool(),
                   .arguments = boost::json::value_to<std::vector<std::string>>(json.at("arguments")),
-                  .join_arguments = boost::json::value_to<std::vector<std::string>>(json.at("join"))};
+                  .join_arguments = boost::json::value_to<std::vector<std::string>>(json.at("join")),
+                  .version = std::string(json.at("version").as_string())};
   for (const boost::json::value& number : json.at("mechanisms").as_array()) {
     setup.mechanisms.insert(static_cast<nemesis::Mechanism>(number.as_int64()));
   }

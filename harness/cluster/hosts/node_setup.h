@@ -19,7 +19,8 @@ struct NodeSetup {
   bool uses_firewall = false;           // which needs root on a host
   std::vector<std::string> binaries{};  // the target's other version, if the run upgrades to one, and then its own
   std::vector<std::string> arguments{}, join_arguments{};
-  int group_size = 0;  // of the listed groups; 0: their default
+  int group_size = 0;     // of the listed groups; 0: their default
+  std::string version{};  // of the target; empty: it declares no `version`
 };
 
 // The target with the setup's arguments and the plan's knobs in its commands.

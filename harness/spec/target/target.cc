@@ -73,6 +73,10 @@ void describe_node_file(Keys& keys, NodeFile& file) {
   keys.add("each-start", file.each_start, a_boolean(), "Write the file before every start, not only the first");
 }
 
+bool is_version(const std::string& text) {
+  return re2::RE2::FullMatch(text, R"(\d([\d.]*\d)?)");
+}
+
 void describe_version(Keys& keys, VersionProbe& version) {
   keys.add("command", version.command, an_argument_list(R"(["${binary}", --version])", {.names = {"binary"}}),
            "Command that prints the version; it runs before any node starts", {.required = true});
@@ -82,7 +86,7 @@ void describe_version(Keys& keys, VersionProbe& version) {
                      "the pattern has no capture group; put parentheses around the version");
   const Given least =
       keys.add("at-least", version.at_least, a_string(), "Minimum supported version, such as 3.4", {.required = true});
-  if (least && !re2::RE2::FullMatch(version.at_least, R"(\d([\d.]*\d)?)"))
+  if (least && !is_version(version.at_least))
     refuse(*least, fmt::format("invalid version {}; use numbers separated by dots, such as 3.4.1", described(*least)));
 }
 
@@ -135,6 +139,14 @@ void describe_knob_choice(Keys& keys, KnobChoice& choice) {
     choice.arguments = knob_words_of(*list);
   if (const Given map = keys.add("environment", map_shape(a_string()), "Additional environment variables"))
     choice.environment = read_environment(*map);
+  const Given since = keys.add("since", map_shape(list_shape(a_string(), true)),
+                               "Arguments that replace `extra-args`, by the first version that needs them");
+  if (!since) return;
+  for (const Entry& entry : entries_of(*since, "specify versions and arguments, such as 3.6: [--snapshot=50]")) {
+    const Setting arguments = setting_of(*since, entry);
+    if (!is_version(entry.key)) refuse(arguments, "invalid version; use numbers separated by dots, such as 3.4.1");
+    choice.since[entry.key] = knob_words_of(arguments);
+  }
 }
 
 Knobs knobs_of(const Setting& setting) {

@@ -61,6 +61,7 @@ struct MemberRequests {
 struct KnobChoice {
   std::vector<std::string> arguments{};
   std::map<std::string, std::string> environment{};
+  std::map<std::string, std::vector<std::string>> since{};  // other arguments, by the first version that needs them
   bool operator==(const KnobChoice&) const = default;
 };
 using Knobs = std::map<std::string, std::map<std::string, KnobChoice>>;
