@@ -22,6 +22,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "checker/watch/reported_changes.h"
 #include "workloads/draw.h"
 
 namespace ordeal::workloads {
@@ -127,8 +128,14 @@ class WatchGenerator : public Generator {
   Operation watch_elsewhere() {
     constexpr std::int64_t far = 1'000'000'000;
     if (below(engine_, 3) == 0) return watch_for(newest_ + far, below(engine_, 2) == 0 ? long_while : longest_while);
+    const std::int64_t from = below(engine_, 2) == 0 ? oldest_ : earlier_revision();
+    if (!is_among(spec_.crowded)) return watch_for(from, short_while);
+    return {"watch", "", Map{{"from", from}, {"for", 3 * short_while}, {"copies", 256}}};
+  }
+
+  std::int64_t earlier_revision() {
     const auto back = static_cast<std::int64_t>(below(engine_, std::uint64_t{2} << below(engine_, 8)));
-    return watch_for(below(engine_, 2) == 0 ? oldest_ : std::max<std::int64_t>(newest_ - back, 0), short_while);
+    return std::max<std::int64_t>(newest_ - back, 0);
   }
 
   Operation with_options(Operation watch) {
@@ -150,6 +157,7 @@ class WatchGenerator : public Generator {
       const bool deletes = i > 0 && below(engine_, deletes_one_in) == 0;
       sets.emplace_back(std::to_string((first + i) % keys), deletes ? Value() : Value(value_));
     }
+    if (is_among(spec_.historic_reads)) sets.emplace_back(checker::historic_read, earlier_revision());
     return change(std::move(sets));
   }
 

@@ -22,7 +22,7 @@ struct WatchSpec {
   int keys = 5;
   int keys_per_change = 3;
   int watchers = 3;
-  int other_revisions = 0, progress = 0;  // percentages
+  int other_revisions = 0, progress = 0, crowded = 0, historic_reads = 0;  // percentages
   std::string read = "linearizable";
   bool operator==(const WatchSpec&) const = default;
 
@@ -45,6 +45,18 @@ struct WatchSpec {
                     .least = 0,
                     .most = 100},
                    &WatchSpec::progress);
+    options.number({.name = "crowded",
+                    .help = "Percentage of those at other revisions that are slow, because 255 equal watches share "
+                            "their connection; only `etcd-v3`",
+                    .least = 0,
+                    .most = 100},
+                   &WatchSpec::crowded);
+    options.number({.name = "historic-reads",
+                    .help = "Percentage of changes that also read at an old revision, and must fail as a whole if that "
+                            "was compacted; only `etcd-v3`",
+                    .least = 0,
+                    .most = 100},
+                   &WatchSpec::historic_reads);
     options.read_mode(&WatchSpec::read);
   }
   std::vector<std::string> requests() const { return {"read", "change", "watch"}; }

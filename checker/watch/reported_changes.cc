@@ -21,7 +21,9 @@ std::vector<Written> written_by(const Event& change, Vocabulary& vocabulary) {
   const Map* keys = change.value.get_if<Map>();
   if (keys == nullptr || keys->empty()) refuse(change, R"(a map from keys to new values, such as {"a": 5, "b": nil})");
   std::vector<Written> written;
-  for (const auto& [key, value] : *keys) written.push_back({vocabulary.key(key), vocabulary.atom(value)});
+  for (const auto& [key, value] : *keys) {
+    if (key != historic_read) written.push_back({vocabulary.key(key), vocabulary.atom(value)});
+  }
   std::ranges::sort(written, {}, &Written::key);
   return written;
 }

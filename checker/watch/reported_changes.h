@@ -19,6 +19,9 @@
 
 namespace ordeal::checker {
 
+// An entry of a change that is no key. It holds a revision at which the change also reads.
+inline constexpr const char* historic_read = "@reads-at";
+
 using RevisionNumber = std::int64_t;
 
 // A key that a change sets; nil deletes it.

@@ -39,6 +39,8 @@ struct ScriptSurvey {
     for (const std::string& request : workloads::requests_of(plan.workload)) traits.insert(request + " requests");
     if (const auto* watch = std::get_if<workloads::WatchSpec>(&plan.workload)) {
       if (watch->progress > 0) traits.insert("progress notifications");
+      if (watch->crowded > 0) traits.insert("crowded watches");
+      if (watch->historic_reads > 0) traits.insert("historic reads");
       if (watch->other_revisions > 0) traits.insert("watches at other revisions");
     }
     const ClientBehaviors behaviors = plan.behaviors.value_or(ClientBehaviors());

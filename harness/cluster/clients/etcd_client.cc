@@ -6,6 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <cassert>
 
+#include "checker/watch/reported_changes.h"
 #include "harness/cluster/clients/etcd_response.h"
 #include "harness/cluster/clients/watch_response.h"
 #include "harness/cluster/clients/wire_value.h"
@@ -49,6 +50,10 @@ std::string etcd_cas(const List& changes, std::uint64_t bytes) {
 std::string etcd_change(const checker::Map& change, std::uint64_t bytes) {
   std::vector<std::string> operations;
   for (const auto& [key, value] : change) {
+    if (key == checker::historic_read) {
+      operations.push_back(fmt::format(R"({{"request_range":{{"key":"MA==","revision":"{}"}}}})", to_string(value)));
+      continue;
+    }
     operations.push_back(value.is_nil() ? fmt::format(R"({{"request_delete_range":{{"key":"{}"}}}})", to_base64(key))
                                         : put_request(key, value, bytes));
   }
@@ -59,10 +64,12 @@ std::string etcd_change(const checker::Map& change, std::uint64_t bytes) {
 // + 1.
 std::string watch_body(const Value& asked) {
   const bool wants_progress = asked.field_or<bool>("progress");
-  return fmt::format(
-      R"({{"create_request":{{"key":"MA==","range_end":"Og==","start_revision":"{}","prev_kv":true{}}}}}{})",
-      *asked.find("from")->get_if<std::int64_t>() + 1, wants_progress ? R"(,"progress_notify":true)" : "",
-      wants_progress ? R"({"progress_request":{}})" : "");
+  const std::string creation =
+      fmt::format(R"({{"create_request":{{"key":"MA==","range_end":"Og==","start_revision":"{}","prev_kv":true{}}}}})",
+                  *asked.find("from")->get_if<std::int64_t>() + 1, wants_progress ? R"(,"progress_notify":true)" : "");
+  std::string body;
+  for (std::int64_t left = asked.integer_at("copies").value_or(1); left > 0; --left) body += creation;
+  return wants_progress ? body + R"({"progress_request":{}})" : body;
 }
 
 // One request with all accesses in their order, without conditions.
@@ -84,7 +91,10 @@ HttpRequest etcd_request(const Operation& operation, bool serializable, std::uin
   if (operation.f == "cas") return txn(etcd_cas(List{Value(List{operation.key, items->at(0), items->at(1)})}, bytes));
   if (operation.f == "cas-all") return txn(etcd_cas(*items, bytes));
   if (operation.f == "change") return txn(etcd_change(*operation.value.get_if<checker::Map>(), bytes));
-  if (operation.f == "watch") return {"POST", "/v3/watch", watch_body(operation.value)};
+  // On a connection that may be reused, Go discards the rest of the body when it begins to respond.
+  if (operation.f == "watch")
+    return {
+        "POST", "/v3/watch", watch_body(operation.value), {}, /*one_shot=*/operation.value.find("copies") != nullptr};
   const std::string key = to_base64(operation.key);
   if (operation.f == "read") {
     return {"POST", "/v3/kv/range",

@@ -50,6 +50,7 @@ TEST(EtcdAnswer, ARefusalIsDefiniteOnlyWhereEtcdNeverProposedTheChange) {
       {400, "etcdserver: too many operations in txn request", "bad-request", "fail"},
       {400, "etcdserver: duplicate key given in txn request", "bad-request", "fail"},
       {400, "etcdserver: request is too large", "bad-request", "fail"},
+      {400, "etcdserver: mvcc: required revision has been compacted", "compacted", "fail"},
       {500, "raft proposal dropped", "dropped", "fail"},
       {503, "etcdserver: request timed out", "etcd-timeout", "info"},
       {503, "etcdserver: request timed out, possibly due to previous leader failure", "etcd-timeout-leader-failure",

@@ -28,7 +28,7 @@ struct Known {
 constexpr std::string_view prefix = "etcdserver: ";
 constexpr std::size_t longest_name = 100;  // for an error that is not in the table
 
-constexpr std::array<Known, 16> known_errors{{
+constexpr std::array<Known, 17> known_errors{{
     {"no leader", "no-leader", true},
     {"too many requests", "too-many-requests", true},
     {"not capable", "not-capable", true},
@@ -37,6 +37,7 @@ constexpr std::array<Known, 16> known_errors{{
     {"too many operations in txn request", "bad-request", true},
     {"duplicate key given in txn request", "bad-request", true},
     {"request is too large", "bad-request", true},
+    {"mvcc: required revision has been compacted", "compacted", true},
     {"raft proposal dropped", "dropped", true},
     {"request timed out", "etcd-timeout", false},
     {"request timed out, possibly due to previous leader failure", "etcd-timeout-leader-failure", false},

@@ -12,6 +12,7 @@
 //   too many operations in txn request       fail    and so here,
 //   duplicate key given in txn request       fail    here,
 //   request is too large                     fail    and here
+//   mvcc: required revision ... compacted    fail    a transaction checks its reads before it writes
 //   raft proposal dropped (no prefix)        fail    the node knows no leader, or hands the leadership over right now
 //   request timed out (all four of them)     info    it was proposed and may be committed later
 //   leader changed, server stopped           info    the same

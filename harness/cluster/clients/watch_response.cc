@@ -78,6 +78,7 @@ void hear_etcd(const json::value& line, Heard& heard) {
     heard.error = "closed";
     return;
   }
+  if (etcd_number(*result, "watch_id") > 0) return;  // a copy of the watch
   if (field_of(*result, "canceled") != nullptr) heard.error = "canceled";
   if (field_of(*result, "compact_revision") != nullptr) {
     heard.error = "compacted";

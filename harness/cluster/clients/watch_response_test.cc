@@ -117,6 +117,16 @@ TEST(RaftdClient, ListensToAStreamThatNeverEndsAndTellsTheRevisionOfAChange) {
             std::string::npos);
 }
 
+TEST(WatchAnswer, OfEtcdLeavesOutTheCopiesOfTheWatch) {
+  const std::string stream = R"({"result":{"watch_id":"7","canceled":true,"compact_revision":"900"}})"
+                             "\n"
+                             R"({"result":{"events":[{"kv":{"key":"Mw==","value":"NQ==","mod_revision":"813"}}]}})"
+                             "\n"
+                             R"({"result":{"watch_id":"1","events":[{"kv":{"key":"Mw==","mod_revision":"813"}}]}})"
+                             "\n";
+  EXPECT_EQ(text(watch_outcome(listens, answered(stream), WatchDialect::etcd)), R"([[813, "3", 5, nil]])");
+}
+
 TEST(RaftdClient, WatchesPastLargeValuesAndDeletesOfAScript) {
   const std::string large =
       fmt::format(R"({{"revision":811,"key":"scenario-x","value":null,"previous":"{:0>600000}"}})", 7) + "\n";

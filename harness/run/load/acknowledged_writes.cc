@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checker/watch/reported_changes.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "workloads/workload.h"
 
@@ -106,7 +107,9 @@ void AcknowledgedWrites::apply(std::string_view check, const Event& invocation, 
   } else if (f == "write" || f == "cas") {
     write(invocation.key.value(), f == "cas" ? entries_or_none<List>(argument).at(1) : argument);
   } else if (f == "change") {
-    for (const auto& [key, value] : entries_or_none<Map>(argument)) write(key, value);
+    for (const auto& [key, value] : entries_or_none<Map>(argument)) {
+      if (key != checker::historic_read) write(key, value);
+    }
   } else if (f == "txn") {
     for (const auto& [key, value] : accesses_of_kind(argument, "w")) write(key, value);
     for (const auto& [key, value] : accesses_of_kind(argument, "append")) append(key, value);

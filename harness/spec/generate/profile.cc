@@ -277,7 +277,11 @@ class ProfileChooser {
     workloads::WatchSpec watch{.watchers = 4 * settings_.nodes};
     if (!capabilities_.can(LoadNeed{watch}) || allows_stale_reads(target_, "linearizable")) return;
     if (target_.client.kind != ClientKind::adapter) watch.other_revisions = one_in(4) ? 0 : 40;
-    if (target_.client.kind == ClientKind::etcd_v3) watch.progress = one_in(3) ? 50 : 0;
+    if (target_.client.kind == ClientKind::etcd_v3) {  // few at a time, so that one bug does not hide the others
+      watch.progress = one_in(3) ? 50 : 0;
+      watch.crowded = one_in(3) ? 5 : 0;
+      watch.historic_reads = one_in(4) ? 10 : 0;
+    }
     for (const std::string& check : workloads::own_checks_of(settings_.workload)) std::erase(settings_.checks, check);
     settings_.checks.emplace(settings_.checks.begin(), watch.check);
     settings_.workload = watch;

@@ -175,6 +175,10 @@ std::string why_unsupported(const workloads::WorkloadSpec& workload, const Targe
     const std::string why = why_cannot_pad(target.client);
     if (!why.empty()) return fmt::format("value-bytes: the client for {} {}; remove this key", target.name, why);
   }
+  if (const auto* watch = std::get_if<workloads::WatchSpec>(&workload);
+      watch != nullptr && watch->progress + watch->crowded + watch->historic_reads > 0 &&
+      target.client.kind != ClientKind::etcd_v3)
+    return "workload watch: progress, crowded and historic-reads need `client: etcd-v3`; remove these keys";
   if (runs_natively(workload, target.client)) return "";
   for (const std::string& f : workloads::requests_of(workload)) {
     const std::string why = why_not_able(target.client, f, read_modes_of(workload, target.client).front());
