@@ -7,15 +7,15 @@ from pathlib import Path
 from verdict_laws_test import ORDEAL, Project, main
 
 SNAPSHOT = ({"await": {"leader": "L", "followers": ["F", "G"]}}, {"kill": "F"},
-            {"bulk": {"at": "L", "writes": 1, "force-snapshot": True}}, {"start": "F"},
+            {"bulk": {"at": "L", "writes": 1, "force": "snapshot-install"}}, {"start": "F"},
             {"await": {"activity": "snapshot-install", "in": "F", "within": "3s"}})
 
 
 class Snapshots(Project):
     def test_a_scenario_passes_only_if_a_snapshot_was_installed(self):
-        for keys, code, says in [({}, 0, r"snapshot-lag: (512|640|896)\b"),
+        for keys, code, says in [({}, 0, r"snapshot-install: {writes: (512|640|896)}, snapshot-save: {writes: \d\d}"),
                                  ({"calibration": "off"}, 2, "has logged no snapshot-install"),
-                                 ({"activities": None, "calibration": "off"}, 0, "partial.*whether it happened")]:
+                                 ({"activities": None, "calibration": "off"}, 0, "whether it happened is unknown")]:
             (self.root / "target.yaml").write_text(
                 "extends: raftd\nextra-args: [--snapshot-entries=20, --log-tail=400]\nknobs: ~\n" +
                 "".join(f"{key}: {value or '~'}\n" for key, value in keys.items()))

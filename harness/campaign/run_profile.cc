@@ -21,8 +21,9 @@ constexpr std::uint64_t large_value_bytes = 4 << 10, large_state_bytes = 32 << 2
 struct ScriptSurvey {
   std::set<std::string> traits{};  // each follows "runs with"
   int faults = 0;
-  bool is_disturbed = false, forces_snapshot = false;
-  std::uint64_t written = 0;  // bytes
+  bool is_disturbed = false;
+  std::set<std::string> forced;  // activities
+  std::uint64_t written = 0;     // bytes
   script::Duration sleep{0};
 
   void add_writes(std::uint64_t count, std::uint64_t bytes) {
@@ -67,7 +68,7 @@ struct ScriptSurvey {
   void add(const script::Bulk& bulk) {
     constexpr std::array kinds{"bulk writes", "delete requests", "bulk reads"};
     traits.insert(kinds.at(static_cast<std::size_t>(bulk.kind)));
-    forces_snapshot |= bulk.forces_snapshot;
+    forced.insert(bulk.forces);
     if (bulk.sessions) traits.insert("many sessions");
     if (bulk.kind == script::Bulk::Kind::write) add_writes(bulk.count, bulk.bytes);
   }
@@ -122,8 +123,10 @@ RunProfile profile_of(const script::Script& script, const std::string& plan, con
       .is_long = length >= long_run,
       .is_heavy = length < long_run && survey.written >= large_state_bytes,
       .length = pace_of(target, settings.knobs).stretch(length),
-      .suits_simulation = survey.written < large_state_bytes && settings.hosts.empty() && !measures_resources &&
-                          !(survey.forces_snapshot && snapshot_lag(target) > most_simulated_writes)};
+      .suits_simulation =
+          survey.written < large_state_bytes && settings.hosts.empty() && !measures_resources &&
+          std::ranges::all_of(
+              survey.forced, [&](const std::string& activity) { return is_cheap(volume_of(target, activity)); })};
   for (const std::string& trait : survey.traits) profile.features.push_back({"with " + trait});
   return profile;
 }

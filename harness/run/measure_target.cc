@@ -36,9 +36,10 @@ workloads::WorkloadSpec calibration_workload(const Target& target) {
   return workload;
 }
 
-bool measures_snapshot_lag(const Target& target, const Plan& plan) {
-  return target.activities.contains(snapshot_install_activity) && plan.nodes >= 3 && plan.hosts.empty() &&
-         Capabilities(target).can({nemesis::KillSpec{}});
+bool can_measure(std::string_view activity, const Target& target, const Plan& plan) {
+  return target.activities.contains(std::string(activity)) && plan.hosts.empty() &&
+         (activity != snapshot_install_activity ||
+          (plan.nodes >= 3 && Capabilities(target).can({nemesis::KillSpec{}})));
 }
 
 class Measurement {
@@ -49,13 +50,16 @@ class Measurement {
   void run(Calibration& result) {
     const Duration began = now();
     if (!session_.start()) throw std::runtime_error("a node crashed during startup");
-    const Duration startup = since(began);
+    startup_ = since(began);
     has_started_ = true;
     result.rate = measure_rate();
-    result.startup = startup;  // only now, since a cluster that never serves has not started
+    result.startup = startup_;  // only now, since a cluster that never serves has not started
     warn_about_empty_data();
     result.failover = measure_failover(Pace{.max_rate = result.rate}.request_timeout(50ms));
-    if (measures_snapshot_lag(session_.target(), plan_)) result.snapshot_lag = measure_snapshot_lag(result.rate);
+    for (std::size_t i = 0; i < sized_activities.size(); ++i) {
+      if (can_measure(sized_activities.at(i), session_.target(), plan_))
+        result.volumes.at(i) = measure_volume(sized_activities.at(i), result.rate);
+    }
   }
 
   // False: the cluster never came up, which every run will report.
@@ -68,9 +72,11 @@ class Measurement {
   using Duration = std::chrono::nanoseconds;
 
   struct Writers {
-    Writers(Measurement& owner, const std::vector<Endpoint>& endpoints, int clients, Duration timeout)
+    Writers(Measurement& owner, const std::vector<Endpoint>& endpoints, int clients, Duration timeout,
+            std::uint64_t value_bytes = 0)
         : generator(workloads::make_generator(owner.plan_.workload, 0)),
           load({.clients = clients,
+                .value_bytes = value_bytes,
                 .timeout = {timeout, timeout},
                 .endpoints = endpoints,
                 .client = owner.session_.target().client,
@@ -152,21 +158,53 @@ class Measurement {
     return longest;
   }
 
-  // 64, 96, 128, 192 and so on. It cannot go back, because a leader may keep its log for a while after it has sent a
-  // snapshot. 0: no affordable number was enough.
-  std::uint64_t measure_snapshot_lag(double rate) {
-    const auto most = static_cast<std::uint64_t>(std::clamp(10 * rate, 1024.0, 16'384.0));
-    for (std::uint64_t writes = 64; writes <= most; writes += std::bit_floor(writes) / 2) {
-      if (needs_snapshot_after(writes)) return writes + 128;  // it also depends on when the last snapshot was taken
-    }
-    os::log_warning(
-        "a node that missed about {} writes logged no snapshot-install; make snapshots more frequent with the knob "
-        "`snapshots: often`",
-        most);
-    return 0;
+  // Tries small values first, and then the largest. Unknown: no affordable volume was enough.
+  Volume measure_volume(const std::string& activity, double rate) {
+    const bool installs = activity == snapshot_install_activity;
+    const auto measure = [&](Volume most) { return installs ? lag_for_snapshot(most) : period_of(activity, most); };
+    const std::uint64_t bytes = max_value_bytes(session_.target());
+    const auto writes = static_cast<std::uint64_t>(installs ? std::clamp(10 * rate, 1024.0, 16'384.0) : 512);
+    Volume volume = measure({writes});
+    if (volume.writes == 0 && bytes > 0)
+      volume = measure({std::min(writes, session_.target().limits.state_bytes / bytes * 2 / 3), bytes});
+    if (volume.writes == 0)
+      os::log_warning("{} writes, small or large, caused no {}; make it more frequent with the knob `snapshots: often`",
+                      writes, activity);
+    return volume;
   }
 
-  bool needs_snapshot_after(std::uint64_t writes) {
+  // 64, 96, 128, 192 and so on; without a knob, success is unlikely, so the steps are larger. It cannot go back,
+  // because a leader may keep its log for a while after it has sent a snapshot.
+  Volume lag_for_snapshot(Volume most) {
+    const bool is_small = most.value_bytes == 0, is_fine = is_small && !plan_.knobs.empty();
+    for (std::uint64_t writes = is_small ? 64 : 16; writes <= most.writes;
+         writes += is_fine ? std::bit_floor(writes) / 2 : 3 * writes) {
+      // It also depends on when the last snapshot was taken.
+      if (needs_snapshot_after({writes, most.value_bytes}))
+        return {is_small ? writes + 128 : 2 * writes, most.value_bytes};
+    }
+    return {};
+  }
+
+  // The writes between two occurrences at one node, and a quarter more.
+  Volume period_of(const std::string& activity, Volume most) {
+    std::vector<LogTail> logs;
+    for (const std::filesystem::path& log : session_.cluster().outputs(session_.cluster().members().front()))
+      logs.emplace_back(log).count(session_.target().activities.at(activity));
+    const Writers writers(*this, session_.endpoints(), 4, 5s, most.value_bytes);
+    std::optional<std::uint64_t> first;
+    for (std::uint64_t written = 0; written < first.value_or(0) + most.writes;) {
+      await_write(writers, "of the previous write", written + 1);
+      written = writers.load.counts().written;
+      const auto has_logged = [&](LogTail& log) { return log.wrote(session_.target().activities.at(activity)); };
+      if (std::ranges::count_if(logs, has_logged) == 0) continue;
+      if (first) return {(written - *first) * 5 / 4 + 1, most.value_bytes};
+      first = written;
+    }
+    return {};
+  }
+
+  bool needs_snapshot_after(Volume volume) {
     const std::unique_ptr<nemesis::Injector> injector = session_.make_injector();
     const std::vector<nemesis::Node> members = session_.cluster().members();
     const nemesis::Node absent = session_.observer().find_leader({}, /*newly_elected=*/false) == members.back()
@@ -175,7 +213,8 @@ class Measurement {
     std::vector<Endpoint> others = session_.endpoints();
     std::erase_if(others, [&](const Endpoint& one) { return one.node == absent; });
     injector->inject(++fault_id_, nemesis::Kill{}, {.nodes = {absent}});
-    await_write({*this, others, 32, 3s}, "of killing " + absent, writes);
+    await_write({*this, others, volume.value_bytes > 0 ? 4 : 32, 3s, volume.value_bytes}, "of killing " + absent,
+                volume.writes);
     injector->heal(fault_id_);
     session_.cluster().why_not_ready(absent,
                                      std::chrono::ceil<std::chrono::milliseconds>(session_.target().ready_within));
@@ -185,7 +224,7 @@ class Measurement {
       return LogTail(log, present_life(log)).wrote(session_.target().activities.at(snapshot_install_activity));
     };
     // The write may have been forwarded to the leader.
-    for (const Duration began = now(); since(began) < 200ms; sleep()) {
+    for (const Duration began = now(); since(began) < std::max<Duration>(200ms, startup_ / 4); sleep()) {
       if (std::ranges::any_of(session_.cluster().outputs(absent), has_installed)) return true;
     }
     return false;
@@ -205,6 +244,7 @@ class Measurement {
   ClusterSession session_;
   checker::Process first_process_ = 0;
   std::uint64_t fault_id_ = 0;
+  Duration startup_{0};
   bool has_started_ = false;
 };
 
@@ -224,7 +264,7 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
   plan.checks = {"log-alarms", "status"};  // all writers send the same values
   plan.clients = calibration_clients;
   plan.duration = 5s;  // for a replay
-  if (measures_snapshot_lag(file.target, plan) && file.target.knobs.contains("snapshots") &&
+  if (!file.target.activities.empty() && file.target.knobs.contains("snapshots") &&
       file.target.knobs.at("snapshots").contains("often"))
     plan.knobs["snapshots"] = "often";
   const NodeSetup setup = setup_for({.settings = plan}, slow.target, binary);

@@ -19,10 +19,10 @@ bool names_generator(const TestRequest& request) {
   return request.format == TestFormat::scenario && source_named(request.name).generate != nullptr;
 }
 
-bool forces_snapshot(const script::Script& script) {
-  return std::ranges::any_of(script.steps, [](const script::Step& step) {
+bool needs_volume(const script::Script& script, const Target& target) {
+  return std::ranges::any_of(script.steps, [&](const script::Step& step) {
     const auto* bulk = std::get_if<script::Bulk>(&step.action);
-    return bulk != nullptr && bulk->forces_snapshot;
+    return bulk != nullptr && target.activities.contains(bulk->forces);
   });
 }
 
@@ -64,8 +64,8 @@ TestImporter::Subject TestImporter::scenario_subject(const TestRequest& request)
   require_abilities(subject(target_of(request), request.binary, /*may_measure=*/false).target.target);
   Subject tested = subject(target_of(request), request.binary, request.is_in_suite || names_generator(request));
   if (const Target& target = tested.target.target;
-      !target.calibration && !names_generator(request) && target.activities.contains(snapshot_install_activity) &&
-      forces_snapshot(script::compile(scenario_file(request.name, target.name).parsed, target).script))
+      !target.calibration && !names_generator(request) && !target.activities.empty() &&
+      needs_volume(script::compile(scenario_file(request.name, target.name).parsed, target).script, target))
     tested = subject(target_of(request), request.binary, /*may_measure=*/true);
   const bool is_on_hosts = std::ranges::any_of(request.overrides, [](auto& one) { return one.starts_with("hosts="); });
   if (request.deterministic || is_on_hosts || machine_gaps().empty()) return tested;

@@ -47,7 +47,9 @@ class PointSource final : public EventSource {
   // Any thread.
   void visit(const nemesis::Point& point, const nemesis::Hold& hold) {
     if (!point.sender.empty() && context_.is_cut(point.sender, point.node)) return;
-    const bool matches = (event_.text.empty() || event_.text == point.name) &&
+    const bool is_of_kind =
+        event_.kind == nemesis::EventKind::file_operation && point.name.starts_with(event_.text + " ");
+    const bool matches = (event_.text.empty() || event_.text == point.name || is_of_kind) &&
                          (event_.sender.empty() || context_.bindings.nodes.at(event_.sender) == point.sender) &&
                          (event_.at == nemesis::Place::any || places().contains(point.node));
     const std::lock_guard lock(visiting_);

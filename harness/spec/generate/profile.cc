@@ -100,7 +100,10 @@ class ProfileChooser {
     choose_timing(/*is_slow=*/false);
     choose_load();
     if (focuses_on({action, snapshot_transfer}) && (installs ? !one_in(4) : one_in(2))) prefer_watchers();
-    const double episodes = !installs ? 16 : snapshot_lag(target_) > most_simulated_writes ? 2 : 4;
+    const Volume volume = volume_of(target_, installs ? snapshot_install_activity : log_rollover_activity);
+    profile_.rolls_log_over = focuses_on({replication}) && volume.writes > 0 && one_in(is_cheap(volume) ? 2 : 6);
+    const double episodes = !installs && !profile_.rolls_log_over ? 16 : is_cheap(volume) ? 4 : 2;
+    if (installs && is_cheap(volume) && one_in(2)) set_knob_if_defined("snapshots", "always");
     scale_.episodes = static_cast<std::uint64_t>(std::ceil(episodes / profile_.pace.slowdown));
     return std::move(profile_);
   }

@@ -86,6 +86,7 @@ struct Profile {
   const Theme* theme = nullptr;            // replaces the grammar
   bool is_storm = false;                   // storms replace the grammar
   bool tests_storage = false;              // likewise
+  bool rolls_log_over = false;             // in each round of a storage test
   bool is_swept = false;                   // the sweep adds all interruptions
   Scale scale;
   std::vector<Failure> failures;  // never empty; the more frequent ones are repeated

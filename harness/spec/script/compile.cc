@@ -143,10 +143,18 @@ void adapt_keys(Script& script, const Target& target) {
   }
 }
 
-void raise_to_snapshot_lag(Bulk& bulk, const Target& target) {
-  if (!bulk.forces_snapshot || bulk.count >= snapshot_lag(target)) return;
-  bulk.count = snapshot_lag(target);
+void raise_to_volume(Bulk& bulk, const Target& target) {
+  const Volume volume = volume_of(target, bulk.forces);
+  if (bulk.count >= volume.writes && bulk.bytes >= volume.value_bytes) return;
+  bulk.count = std::max(bulk.count, volume.writes);
   bulk.concurrency = std::max<std::uint64_t>(bulk.concurrency, 64);
+  if (volume.value_bytes > 0) {
+    bulk.count = volume.writes;
+    bulk.bytes = volume.value_bytes;
+    bulk.keys = bulk.concurrency = std::min<std::uint64_t>(bulk.keys, 4);
+    bulk.timeout = std::max<Duration>(bulk.timeout, 5s);
+    bulk.within = std::max<Duration>(bulk.within, 60s);
+  }
   const double rate = std::max(target.calibration.value().rate, 10.0);
   bulk.within = std::max<Duration>(bulk.within, 5s + 1s * std::llround(4 * static_cast<double>(bulk.count) / rate));
 }
@@ -162,7 +170,7 @@ void adapt(Script& script, const Target& target) {
   settings.availability_within = std::max(settings.availability_within, target.elects_within);
   settings.recovery_within = std::max(settings.recovery_within, target.elects_within);
   for (Step& step : script.steps) {
-    if (auto* bulk = std::get_if<Bulk>(&step.action)) raise_to_snapshot_lag(*bulk, target);
+    if (auto* bulk = std::get_if<Bulk>(&step.action)) raise_to_volume(*bulk, target);
     const auto* sleep = awaited<Elapsed>(step);
     if (sleep == nullptr) continue;
     step.action = Await{Elapsed{sleep->duration + sleep->election_timeouts * election_timeout(script, target)}};

@@ -41,12 +41,14 @@ TEST(Compile, SkipsAWaitForAnEntryThatOnlyEncryptedPacketsCouldShow) {
   EXPECT_THAT(compile(scenario, target).unsupported, ElementsAre(HasSubstr("status.last_log_index")));
 }
 
-TEST(Compile, RaisesABulkStepToTheSnapshotLagOnlyOnRequest) {
+TEST(Compile, RaisesABulkStepToTheCalibratedVolumeOnlyOnRequest) {
   Target target = load_target("raftd", ORDEAL_CONFIGS);
-  target.calibration.value().snapshot_lag = 5000;
+  target.calibration.value().volumes = {{{5000}, {}, {70, 4096}}};
   for (const auto& [keys, count] : {std::pair("writes: 9", 9U),
-                                    {"writes: 9, force-snapshot: yes", 5000U},
-                                    {"writes: 9000, force-snapshot: yes", 9000U}}) {
+                                    {"writes: 9, force: snapshot-install", 5000U},
+                                    {"writes: 9, force: snapshot-save", 9U},
+                                    {"writes: 900, force: log-rollover", 70U},
+                                    {"writes: 9000, force: snapshot-install", 9000U}}) {
     const Script script = compile(scenario_with(std::string("  - bulk: {at: L, ") + keys + "}"), target).script;
     EXPECT_EQ(std::get<Bulk>(script.steps.back().action).count, count) << keys;
   }

@@ -190,7 +190,7 @@ struct Bulk {
   Duration timeout = std::chrono::seconds(2);  // of one request
   Duration within = std::chrono::seconds(10);  // no request starts later
   bool waits = true;                           // false: the script continues meanwhile
-  bool forces_snapshot = false;                // compile() raises the count to what the target needs for that
+  std::string forces{};  // one of the sized_activities, for which compile() raises the count and the size
   bool operator==(const Bulk&) const = default;
 };
 

@@ -293,9 +293,10 @@ struct StepKeys {
              "Requests in flight, each on its own connection; at most a quarter of the hard limit on open files");
     keys.add("sessions", bulk.sessions, a_yes_or_no(),
              "Open a new session for each write or delete, if the client has sessions");
-    keys.add("force-snapshot", bulk.forces_snapshot, a_yes_or_no(),
-             "Raise the number, `concurrency` and `within` until a node that misses the step needs a snapshot, "
-             "according to the [calibration](target.md#calibration)");
+    keys.add("force", bulk.forces, a_word("activity", {sized_activities.begin(), sized_activities.end()}),
+             "Raise the number and size of the writes to what the [calibration](target.md#calibration) found for "
+             "this activity");
+    keys.reject_key_if(bulk.kind != Bulk::Kind::write, "applies only to writes; remove it from this step");
     keys.add("timeout", bulk.timeout, a_duration(), "Timeout of one request");
     keys.add("within", bulk.within, a_duration(), "No request starts after this time");
     keys.add("wait", bulk.waits, a_yes_or_no(),

@@ -14,6 +14,12 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::nanoseconds;
 
+void describe_volume(Keys& keys, Volume& volume) {
+  keys.add("writes", volume.writes, an_integer(1, 1'000'000), "Number of writes", {.required = true});
+  keys.add("value-bytes", volume.value_bytes, a_size(), "Size of their values",
+           {.by_default = "any", .hidden = volume.value_bytes == 0});
+}
+
 void describe_calibration(Keys& keys, Calibration& calibration) {
   const auto add_time = [&](std::string_view name, nanoseconds& time, std::string_view help) {
     keys.add(name, time, a_duration(), help, {.by_default = "unknown", .hidden = time <= 0s});
@@ -24,9 +30,11 @@ void describe_calibration(Keys& keys, Calibration& calibration) {
   keys.add("rate", calibration.rate, a_number(), "Successful writes per second from ten clients",
            {.by_default = "unknown", .hidden = calibration.rate <= 0});
   keys.reject_key_if(calibration.rate < 1, "the rate is out of range; use at least 1 write per second");
-  keys.add("snapshot-lag", calibration.snapshot_lag, an_integer(1, 1'000'000),
-           "Writes that a node must miss to need a snapshot",
-           {.by_default = "unknown", .hidden = calibration.snapshot_lag == 0});
+  for (std::size_t i = 0; i < sized_activities.size(); ++i) {
+    Volume& volume = calibration.volumes.at(i);
+    keys.add(sized_activities.at(i), volume, a_section<Volume>(describe_volume),
+             "Writes that cause this [activity](#activities)", {.by_default = "unknown", .hidden = volume.writes == 0});
+  }
 }
 
 Calibration calibration_of(const Setting& setting) {

@@ -77,6 +77,11 @@ std::chrono::nanoseconds election_timeout(const Target& target, const std::map<s
 }
 
 // The availability check expects a usual recovery, here a restart and two elections, within a third of its bound.
+Volume volume_of(const Target& target, std::string_view activity) {
+  const auto at = static_cast<std::size_t>(std::ranges::find(sized_activities, activity) - sized_activities.begin());
+  return target.calibration && at < sized_activities.size() ? target.calibration->volumes.at(at) : Volume();
+}
+
 std::chrono::nanoseconds recovery_bound(const Calibration& calibration) {
   return 3 * (calibration.startup + 2 * calibration.failover);
 }

@@ -20,8 +20,10 @@ namespace ordeal::harness {
 
 inline constexpr int calibration_clients = 10;  // Calibration::rate is what this many clients achieve together
 
-inline constexpr std::uint64_t most_simulated_writes =
-    2000;  // in one step; more are several times cheaper in real time
+// Whether a simulated run can afford it in one step. More is several times cheaper in real time.
+inline bool is_cheap(Volume volume) {
+  return volume.writes <= 2000 && volume.writes * volume.value_bytes <= 4 << 20;
+}
 
 struct Pace {
   using Duration = std::chrono::nanoseconds;
@@ -46,10 +48,8 @@ Pace pace_of(const Target& target, const std::map<std::string, std::string>& kno
 // With these choices of knobs. One second if it is neither declared nor measured.
 std::chrono::nanoseconds election_timeout(const Target& target, const std::map<std::string, std::string>& knobs);
 
-// Calibration::snapshot_lag; 0 without a calibration.
-inline std::uint64_t snapshot_lag(const Target& target) {
-  return target.calibration.value_or(Calibration()).snapshot_lag;
-}
+// What causes one of the sized_activities; unknown for any other name, and without a calibration.
+Volume volume_of(const Target& target, std::string_view activity);
 
 // How long clients may have to wait after a fault.
 std::chrono::nanoseconds recovery_bound(const Calibration& calibration);

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include <array>
 #include "harness/spec/plan/consistency_section.h"
 #include "harness/spec/schema/document.h"
 #include "harness/spec/target/client_spec.h"
@@ -108,15 +109,23 @@ struct NodeProgram {
   bool operator==(const NodeProgram&) const = default;
 };
 
-inline constexpr const char *snapshot_save_activity = "snapshot-save", *snapshot_install_activity = "snapshot-install";
+inline constexpr const char *snapshot_save_activity = "snapshot-save", *snapshot_install_activity = "snapshot-install",
+                            *log_rollover_activity = "log-rollover";
+// The activities that a certain volume of writes causes. For an installation, a node must miss them.
+inline constexpr std::array sized_activities{snapshot_install_activity, snapshot_save_activity, log_rollover_activity};
+
+struct Volume {
+  std::uint64_t writes = 0;       // 0: unknown
+  std::uint64_t value_bytes = 0;  // 0: any size
+  bool operator==(const Volume&) const = default;
+};
 
 // How fast a build is, as measured or declared. A zero is unknown, and scales nothing (pace.h).
 struct Calibration {
   std::chrono::nanoseconds startup{0};   // from the start of the first node until the cluster is set up
   std::chrono::nanoseconds failover{0};  // from the leader's failure to the next successful write
   double rate = 0;                       // successful writes per second
-  // Writes that a node must miss to need a snapshot, with the knob `snapshots: often` if there is one; 0: unknown.
-  std::uint64_t snapshot_lag = 0;
+  std::array<Volume, sized_activities.size()> volumes{};  // with the knob `snapshots: often` if there is one
   bool operator==(const Calibration&) const = default;
 };
 

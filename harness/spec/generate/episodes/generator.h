@@ -118,8 +118,10 @@ class Generator : Builder {
 
   void storage_round();
   void change_few_keys();
-  void crash_at_file_operation(const Names& victims, Activity activity, const std::function<void()>& start);
+  void crash_at_file_operation(const Names& victims, Activity activity, const std::function<void()>& start,
+                               bool is_rare = false);
   void crash_during_writes(const std::string& subject);
+  void crash_during_rollover(const std::string& subject);
   void slow_down_disks(const Names& nodes);
   void disturb_installation(const std::string& subject);
 
@@ -205,7 +207,8 @@ class Generator : Builder {
   void commit();  // a write that must succeed, because a majority is healthy
   script::Bulk batch(bool is_large);
   bool may_write_large() const { return large_bytes_ < 3 * profile_.scale.batch_bytes; }
-  script::Bulk doomed_batch();  // all at once, for a leader that is cut off
+  script::Bulk doomed_batch();                                 // all at once, for a leader that is cut off
+  void force(script::Bulk& bulk, const char* activity) const;  // if its volume is known
   void fill_state();
   std::uint64_t write_batch(std::uint64_t min_entries = 1);  // returns its size in bytes
   void read_in_all_modes(const std::string& at);

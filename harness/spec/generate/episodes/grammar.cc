@@ -79,7 +79,7 @@ void Generator::diverge(Activity recovery) {
   script::Bulk replacements = batch(/*is_large=*/false);
   if (!one_in(4)) replacements.count = up_to(8);  // usually fewer than the old leader has
   if (needs_snapshot) replacements.count = profile_.is_swept ? doomed.count - 1 : log_uniform(random_, 8, 64);
-  replacements.forces_snapshot = needs_snapshot && snapshot_lag(target_) > 0;
+  if (needs_snapshot) force(replacements, snapshot_install_activity);
   add(replacements);
   // Otherwise the entries that wait in its connections would repair its log before a snapshot does.
   if (needs_snapshot && profile_.has(Failure::kill)) heal(kill({old}));

@@ -76,6 +76,10 @@ script::Bulk Generator::doomed_batch() {
   return bulk;
 }
 
+void Generator::force(script::Bulk& bulk, const char* activity) const {
+  if (volume_of(target_, activity).writes > 0) bulk.forces = activity;
+}
+
 void Generator::fill_state() {
   if (const std::uint64_t count = profile_.scale.sessions; count > 0)
     add(script::Bulk{.at = leader_, .count = count, .keys = 256, .concurrency = 32, .sessions = true, .within = 20s});
@@ -91,9 +95,9 @@ std::uint64_t Generator::write_batch(std::uint64_t min_entries) {
   script::Bulk large{.at = leader_, .count = 0}, small = batch(/*is_large=*/false);
   if (may_write_large() && (min_entries == 1 ? !one_in(4) : one_in(4))) add(large = batch(/*is_large=*/true));
   small.count = std::max(small.count, min_entries);
-  small.forces_snapshot = min_entries > 1 && snapshot_lag(target_) > 0;
+  if (min_entries > 1) force(small, snapshot_install_activity);
   add(small);
-  small.forces_snapshot = false;
+  small.forces.clear();
   // Deletes repeat the value nil, with which the checks of weaker consistency models may reach no verdict.
   if (can_delete(target_) && !allows_stale_reads(target_, "linearizable") && one_in(3)) {
     script::Bulk deletes = small;

@@ -99,7 +99,7 @@ std::vector<SweptScript> short_scripts(std::uint64_t seed, const Capabilities& c
     if (!can_fail && state == behind && (activity == replication || activity == snapshot_save)) state = level;
     if (std::ranges::count(supported, activity) == 0 || (!can_fail && state != level)) continue;
     // Each of a sweep's hundreds of runs would have to repeat those writes.
-    if (activity == snapshot_transfer && snapshot_lag(capabilities.target) > most_simulated_writes) continue;
+    if (activity == snapshot_transfer && !is_cheap(volume_of(capabilities.target, snapshot_install_activity))) continue;
     if (activity == membership_change && profile.settings.spares == 0) continue;
     all.push_back(Generator(profile, capabilities, random).generate_short(state));
   }

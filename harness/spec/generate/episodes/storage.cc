@@ -34,6 +34,8 @@ void Generator::storage_round() {
   add(script::CompareState{voters_, /*is_baseline=*/true});
   if (profile_.focus == Activity::action) {
     crash_at_file_operation({subject}, Activity::action, [&] { degradations_.push_back(some_action(subject)); });
+  } else if (profile_.rolls_log_over) {
+    crash_during_rollover(subject);
   } else {
     crash_during_writes(subject);
   }
@@ -52,14 +54,25 @@ void Generator::change_few_keys() {
   add(script::Invoke{removal, any_outcome()});
 }
 
-void Generator::crash_at_file_operation(const Names& victims, Activity activity, const std::function<void()>& start) {
+// Most operations are writes and syncs. So the count sometimes begins at one of the rare kinds, which is where a
+// server's work on its files changes phase. With `is_rare`, it always does.
+void Generator::crash_at_file_operation(const Names& victims, Activity activity, const std::function<void()>& start,
+                                        bool is_rare) {
   using enum nemesis::EventKind;
   nemesis::Event event{.kind = random_.one_of(std::array{fsync, synced, synced, file_operation}),
                        .at = nemesis::Place::named,
                        .node = victims.front()};
   event.count = one_in(2) ? random_.between(1, 24) : static_cast<std::int64_t>(up_to(6));
-  const nemesis::Trigger point{.events = {event},
-                               .within = (activity == Activity::snapshot_transfer ? 3s : 400ms) + 4 * lag_};
+  nemesis::Trigger point{.events = {event},
+                         .within = (is_rare                                   ? 20s
+                                    : activity == Activity::snapshot_transfer ? 3s
+                                                                              : 400ms) +
+                                   4 * lag_};
+  if (is_rare || (activity != Activity::replication && one_in(5))) {
+    point.events.front() = {file_operation, 1, event.at, event.node, random_.one_of(std::array{"create", "rename"})};
+    event.count = static_cast<std::int64_t>(up_to(4));
+    if (!one_in(4)) point.events.push_back(event);
+  }
   const bool sees_files = profile_.has_disk_faults && capabilities_.can(point);
   if (!sees_files) {
     start();
@@ -70,7 +83,7 @@ void Generator::crash_at_file_operation(const Names& victims, Activity activity,
   if (!sees_files) return;
   const script::FaultInjected crash{absences_.back().fault.names.front()};
   start();
-  add(script::Await{crash, point.within, /*may_not_happen=*/true});
+  add(script::Await{crash, is_rare ? 200ms : point.within, /*may_not_happen=*/true});
 }
 
 void Generator::crash_during_writes(const std::string& subject) {
@@ -90,6 +103,12 @@ void Generator::crash_during_writes(const std::string& subject) {
   crash_at_file_operation(victims, profile_.focus, [&] { add(bulk); });
 }
 
+void Generator::crash_during_rollover(const std::string& subject) {
+  script::Bulk bulk{.at = leader_, .keys = 32};
+  force(bulk, log_rollover_activity);
+  crash_at_file_operation({subject}, profile_.focus, [&] { add(bulk); }, /*is_rare=*/true);
+}
+
 void Generator::slow_down_disks(const Names& nodes) {
   if (profile_.degradations.empty()) return;
   lag_ = milliseconds(log_uniform(random_, 8, 64));
@@ -101,10 +120,13 @@ void Generator::disturb_installation(const std::string& subject) {
   absences_.push_back(fail({subject}, one_in(4) ? Failure::kill : Failure::partition));
   const Heal absence = absences_.back().fault;
   await_leader();
-  script::Bulk missed{.at = leader_, .count = 128, .keys = 32, .concurrency = 16, .forces_snapshot = true};
+  script::Bulk missed{.at = leader_, .count = 128, .keys = 32, .concurrency = 16};
+  force(missed, snapshot_install_activity);
   missed.timeout = profile_.pace.request_timeout(missed.timeout);
   add(missed);
   absences_.pop_back();
+  const bool is_idle = reports(target_, "last_log_index") && one_in(2);
+  switch_load(!is_idle);
   if (one_in(2)) slow_down_disks({subject});
   const script::Await installation{script::LogLine{subject, snapshot_install_activity, /*is_activity=*/true},
                                    5s + timeouts(300)};
@@ -118,6 +140,10 @@ void Generator::disturb_installation(const std::string& subject) {
   }
   heal_everything();
   await_leader();
+  if (is_idle) {  // Entries must arrive without a further write. After a snapshot, either index may be the higher one.
+    const std::string committed = let(leader_ + ".commit_index");
+    await_all({subject + ".last_log_index + " + subject + ".commit_index >= " + committed}, progress_bound());
+  }
   require_catch_up();
   wait(300ms, 600ms);  // for the watchers
   add(script::CompareState{voters_, /*is_baseline=*/true});
