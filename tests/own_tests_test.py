@@ -32,7 +32,8 @@ def assertion(holds, redirection='>>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"', **field
 class Raftd(Project):
     def commands(self, **test):
         keys = {"driver": shell(UNTIL_STOP), "verifier": ["true"], "within": "5s", **SILENT, **test}
-        self.save("target", {"extends": "raftd", "test": {key: value for key, value in keys.items() if value is not None}})
+        given = {key: value for key, value in keys.items() if value is not None}
+        self.save("target", {"extends": "raftd", "test": given})
 
     def template(self, directory="tests", keys=None, **scripts):
         (self.root / directory).mkdir(parents=True, exist_ok=True)
@@ -235,7 +236,8 @@ class Obligations(Raftd):
     def test_children_outlive_their_command_but_only_those_of_the_setup_meet_the_verifier(self):
         writer = "setsid -f sh -c 'while :; do echo . | tee -a %s; sleep 0.1; done'"
         self.template(first_a=writer % "setup", serial_driver_a=f"[ -e driver ] || {writer % 'driver'}; sleep 0.2",
-                      finally_a="[ $(wc -l <driver) -gt 5 ] && rm setup driver && sleep 0.5 && [ -e setup -a ! -e driver ]")
+                      finally_a="[ $(wc -l <driver) -gt 5 ] && rm setup driver && sleep 0.5 && "
+                                "[ -e setup -a ! -e driver ]")
         self.simulate(0, self.plan(1, PAUSE))
         self.expect(0, "run", self.plan(1, PAUSE))
 
@@ -303,15 +305,15 @@ class Obligations(Raftd):
                       finally_a=f'! {was_restarted} && [ $(($(date +%s) - $(cat began))) -gt 9 ]')
         self.simulate(1, self.scenario({"sleep": "20s"}, {"kill": {"nodes": "n1", "duration": "100ms"}},
                                        exploratory=True))
-        self.expect(0, "shrink", "store/latest", "--regression", "--to=small.yaml", says="also fails without its faults")
+        self.expect(0, "shrink", "store/latest", "--regression", "--to=small.yaml",
+                    says="also fails without its faults")
         self.assertRegex((self.root / "small.yaml").read_text(), r"(?s)sleep.*kill")
 
 
 class Store(Project):
     def test_ordeal_sends_no_operation(self):
         self.build("rejects-clients")
-        self.target(calibration=None, test={"driver": shell(UNTIL_STOP), **SILENT,
-                              "verifier": ["true"]})
+        self.target(calibration=None, test={"driver": shell(UNTIL_STOP), **SILENT, "verifier": ["true"]})
         self.expect(0, "targets", "check", "./target.yaml", "--without-faults")
         self.expect(2, *self.campaign("storm", "random", "theme", self.plan(1, PAUSE)),  # nor do the nodes send packets
                     says="no packets were sent.* no new failure; 1 run passed")
@@ -368,7 +370,7 @@ class Store(Project):
         self.build("crashes-once")
         awaits_restart = 'until [ "$(grep -c "ordeal: starting" ../../n1/stderr.log)" = 2 ]; do sleep 0.1; done'
         self.target(test={"driver": shell(UNTIL_STOP), **SILENT,
-                              "verifier": shell(f"timeout 9 sh -c '{awaits_restart}'")})
+                          "verifier": shell(f"timeout 9 sh -c '{awaits_restart}'")})
         test = self.scenario({"pause": {"nodes": "n1", "duration": "100ms"}}, exploratory=True)
         self.expect(0, *self.campaign(test, known="known.yaml", replays=1), says="1 known")
 

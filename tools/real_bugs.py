@@ -28,6 +28,7 @@ class Bug:
     state: list[str]
     failure: str
     run: list[str] = dataclasses.field(default_factory=list)
+    target: str = ""
     missing_states: list[str] = dataclasses.field(default_factory=list)
     shown_after: float | None = None  # seconds
     shown_by: Path | None = None
@@ -102,21 +103,24 @@ def main() -> None:
     parser.add_argument("bugs", nargs="*", help="prefixes of names, such as etcd or nats-6888 (default: all)")
     parser.add_argument("--budget", default="10m", help="for each release (default: %(default)s)")
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--ordeal", type=os.path.abspath, default=str(ROOT / "build/release/bin/ordeal"))
+    parser.add_argument("--ordeal", type=Path, default=ROOT / "build/release/bin/ordeal")
     parser.add_argument("--catalogue", type=Path, default=Path(__file__).with_suffix(".toml"))
     parser.add_argument("--directory", type=Path, default=ROOT / "build/real-bugs", help="for the builds and the runs")
     arguments = parser.parse_args()
+    arguments.ordeal = str(arguments.ordeal.resolve())
     catalogue = tomllib.loads(arguments.catalogue.read_text())
-    bugs = [Bug(name, **keys) for name, keys in catalogue["bugs"].items() if name.startswith(tuple(arguments.bugs) or "")]
+    prefixes = tuple(arguments.bugs) or ""
+    bugs = [Bug(name, **keys) for name, keys in catalogue["bugs"].items() if name.startswith(prefixes)]
     if not bugs:
         parser.error(f"no bug has such a name; the names are {', '.join(catalogue['bugs'])}")
     by_release = collections.defaultdict(list)
     for bug in bugs:
-        by_release[bug.name.partition("-")[0], bug.release].append(bug)
+        by_release[bug.name.partition("-")[0], bug.release, bug.target].append(bug)
     print("| Bug | Release | Effect | State | Failure shown |\n|---|---|---|---|---|", flush=True)
-    for (name, release), of_release in by_release.items():
+    for (name, release, target), of_release in by_release.items():
         directory = arguments.directory.resolve() / f"{name}-{release}"
-        search(arguments, build(catalogue["systems"][name], release, directory, arguments.ordeal), directory, of_release)
+        system = catalogue["systems"][name] | ({"target": target} if target else {})
+        search(arguments, build(system, release, directory, arguments.ordeal), directory, of_release)
     print(f"\n{sum(bug.shown_by is not None for bug in bugs)} of {len(bugs)} bugs were shown.")
 
 

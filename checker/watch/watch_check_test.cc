@@ -194,7 +194,7 @@ TEST(Watch, RefusesValuesThatAreNothingLikeIts) {
       {{0, call, "change", Map{{"a", 7}}}, {0, ok, "change", Map{{"a", 7}}}},
       {{0, call, "watch", 7}},
       {{0, call, "watch", from(0)}, {0, ok, "watch", 7}},
-      {{0, call, "watch", from(0)}, {0, ok, "watch", List{Value(List{3, "a", 1})}}},
+      {{0, call, "watch", from(0)}, {0, ok, "watch", List{Value(List{3, "a"})}}},
   };
   for (const std::vector<Line>& lines : cases) EXPECT_THROW(watch_finding(history_of(lines)), MalformedHistory);
 }

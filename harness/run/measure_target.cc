@@ -42,6 +42,15 @@ bool can_measure(std::string_view activity, const Target& target, const Plan& pl
           (plan.nodes >= 3 && Capabilities(target).can({nemesis::KillSpec{}})));
 }
 
+// False also if the command has one of its flags, which some servers reject the second time.
+bool can_snapshot_often(const Target& target) {
+  if (!target.knobs.contains("snapshots") || !target.knobs.at("snapshots").contains("often")) return false;
+  const auto flag_of = [](const std::string& word) { return word.substr(0, word.find('=')); };
+  return std::ranges::none_of(target.knobs.at("snapshots").at("often").arguments, [&](const std::string& word) {
+    return word.starts_with('-') && std::ranges::count(target.command, flag_of(word), flag_of) > 0;
+  });
+}
+
 class Measurement {
  public:
   explicit Measurement(const SessionOptions& options) : plan_(options.plan), session_(options) {}
@@ -264,9 +273,7 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
   plan.checks = {"log-alarms", "status"};  // all writers send the same values
   plan.clients = calibration_clients;
   plan.duration = 5s;  // for a replay
-  if (!file.target.activities.empty() && file.target.knobs.contains("snapshots") &&
-      file.target.knobs.at("snapshots").contains("often"))
-    plan.knobs["snapshots"] = "often";
+  if (!file.target.activities.empty() && can_snapshot_often(file.target)) plan.knobs["snapshots"] = "often";
   const NodeSetup setup = setup_for({.settings = plan}, slow.target, binary);
   const Target target = with_setup(slow.target, plan, setup);
   const SandboxNetwork network = hosts.empty() ? network_for(target, binary) : SandboxNetwork::of_machine;

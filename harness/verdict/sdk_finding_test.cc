@@ -56,7 +56,7 @@ TEST(SdkAssertionCheck, ToleratesDamagedOutputButDoesNotPassWhatItHasNotRead) {
   const std::pair<std::string, Verdict> table[] = {{torn, Verdict::valid},
                                                    {torn + "}", Verdict::invalid},
                                                    {torn + "\n" + std::string(9, '\0') + failed, Verdict::invalid},
-                                                   {"{\"antithesis_assert\":7}\n", Verdict::valid},
+                                                   {"{\"antithesis_assert\":7}\n", Verdict::unknown},
                                                    {std::string((1 << 20) - 9, 'x') + "\n" + failed, Verdict::invalid},
                                                    {std::string(2 << 20, 'x') + "\n" + failed, Verdict::unknown}};
   for (const auto& [output, verdict] : table)

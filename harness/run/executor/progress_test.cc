@@ -13,11 +13,16 @@ namespace {
 using std::chrono::milliseconds;
 using ::testing::HasSubstr;
 
+Target with_status_only_for_raftd(Target target) {
+  if (target.name != "raftd") target.status_path.clear();
+  return target;
+}
+
 // Runs up to the last step, which is a wait, at time 0. Every index of both nodes is 7 then.
 class ProgressRig {
  public:
   ProgressRig(const std::string& target, const std::string& wait, const std::string& settings = "")
-      : target_(load_target(target, ORDEAL_CONFIGS)),
+      : target_(with_status_only_for_raftd(load_target(target, ORDEAL_CONFIGS))),
         script_(script::parse_scenario(settings +
                                            "name: x\ndescription: x\nsteps:\n- note: {base: n1.last_log_index}\n"
                                            "- send: {as: W, at: n1, write: 1}\n- receive: {to: W}\n- await: " +

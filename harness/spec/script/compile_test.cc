@@ -12,8 +12,17 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
+// Stands for a target with few of the optional keys.
+Target shallow_etcd() {
+  Target target = load_target("etcd", ORDEAL_CONFIGS);
+  target.status_path.clear();
+  target.status_reading.reset();
+  target.corruptible.clear();
+  return target;
+}
+
 Compiled compiled_for(const std::string& target, const std::string& steps) {
-  return compile(scenario_with(steps, target), load_target(target, ORDEAL_CONFIGS));
+  return compile(scenario_with(steps, target), target == "etcd" ? shallow_etcd() : load_target(target, ORDEAL_CONFIGS));
 }
 
 TEST(Compile, ChoosesTheFallbackIfTheTargetLacksSomething) {
@@ -152,7 +161,7 @@ TEST(Compile, SaysWhatTheTargetLacks) {
 }
 
 TEST(Compile, KnowsWhichScriptsRelyOnAnInferredLeader) {
-  const Target probed = load_target("etcd", ORDEAL_CONFIGS);
+  const Target probed = shallow_etcd();
   Target bare = probed;
   bare.leader.reset();
   const std::pair<std::string, bool> table[] = {
@@ -172,7 +181,7 @@ TEST(Compile, KnowsWhichScriptsRelyOnAnInferredLeader) {
 }
 
 TEST(Compile, SkipsOnlyWhatCanBeNeitherReadNorInferred) {
-  const Target etcd = load_target("etcd", ORDEAL_CONFIGS);
+  const Target etcd = shallow_etcd();
   for (const std::string step : {"assert: L.term > 0", "note: {t: L.term}", "report: {i: L.commit_index}"}) {
     EXPECT_THAT(why_skipped(scenario_with("  - " + step).script.steps[1], etcd), HasSubstr("no status"));
   }
@@ -181,7 +190,7 @@ TEST(Compile, SkipsOnlyWhatCanBeNeitherReadNorInferred) {
 
 TEST(Compile, PacketsStandInForIndexesThatTheTargetDoesNotReport) {
   using enum PacketPattern::Kind;
-  Target target = load_target("etcd", ORDEAL_CONFIGS);
+  Target target = shallow_etcd();
   const auto pattern = [&](const char* text) {
     return packet_pattern(std::get<Condition>(parse_condition(text)), target);
   };

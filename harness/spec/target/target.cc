@@ -135,7 +135,7 @@ std::vector<std::string> knob_words_of(const Setting& setting) {
 }
 
 void describe_knob_choice(Keys& keys, KnobChoice& choice) {
-  if (const Given list = keys.add("extra-args", list_shape(a_string(), true), "Arguments to append to `command`"))
+  if (const Given list = keys.add("extra-args", list_shape(a_string(), true), "Arguments to append to the command"))
     choice.arguments = knob_words_of(*list);
   if (const Given map = keys.add("environment", map_shape(a_string()), "Additional environment variables"))
     choice.environment = read_environment(*map);
