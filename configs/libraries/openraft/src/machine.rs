@@ -1,6 +1,7 @@
 //! The state machine. Only its snapshot is durable; openraft installs the snapshot after a restart.
 
-use crate::{Types, events::event, kv::Kv, wal::Wal};
+use crate::wal::{Location, Wal};
+use crate::{Types, events::event, kv::Kv};
 use futures_util::{Stream, TryStreamExt};
 use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::type_config::alias::{LogIdOf, SnapshotMetaOf, SnapshotOf, StoredMembershipOf};
@@ -35,8 +36,9 @@ pub struct Machine {
 
 impl Machine {
     pub fn open(directory: &Path) -> Result<Self> {
-        let (file, records) = Wal::open(directory.join("snapshot"))?;
-        let state = records.first().map(|record| serde_json::from_slice(record)).transpose()?;
+        let (file, records) = Wal::open(&directory.join("snapshot"))?;
+        let state = records.first().map(Location::read).transpose()?;
+        let state = state.map(|record| serde_json::from_slice(&record)).transpose()?;
         Ok(Self { state: Arc::default(), saved: Arc::new(Mutex::new(Saved { file, state })) })
     }
 
@@ -44,12 +46,17 @@ impl Machine {
         self.state.lock().unwrap()
     }
 
-    fn save(&self, state: &State) -> Result<()> {
+    pub fn saved_id(&self) -> Option<LogIdOf<Types>> {
+        self.saved.lock().unwrap().state.as_ref()?.meta.last_log_id
+    }
+
+    fn save(&self, state: &State, origin: &str) -> Result<()> {
         let mut saved = self.saved.lock().unwrap();
         // A build can finish after a newer snapshot from the leader was installed.
         if saved.state.as_ref().is_none_or(|old| old.meta.last_log_id < state.meta.last_log_id) {
             saved.file.replace(&[serde_json::to_vec(state)?])?;
             saved.state = Some(state.clone());
+            eprintln!("saved {origin} snapshot");
         }
         Ok(())
     }
@@ -90,7 +97,7 @@ impl RaftStateMachine<Types> for Machine {
 
     async fn install_snapshot(&mut self, meta: &SnapshotMetaOf<Types>, kv: Kv) -> Result<()> {
         let state = State { meta: meta.clone(), kv };
-        block_in_place(|| self.save(&state))?;
+        block_in_place(|| self.save(&state, "the leader's"))?;
         if let Some(id) = meta.last_log_id.filter(|id| id.index > 0) {
             event!("snapshot", "index": id.index, "term": id.leader_id.term, "hash": state.kv.hash());
         }
@@ -112,7 +119,7 @@ impl RaftSnapshotBuilder<Types> for Builder {
     type SnapshotData = Kv;
 
     async fn build_snapshot(&mut self) -> Result<SnapshotOf<Types, Kv>> {
-        block_in_place(|| self.machine.save(&self.state))?;
+        block_in_place(|| self.machine.save(&self.state, "a local"))?;
         Ok(self.state.clone().into())
     }
 }

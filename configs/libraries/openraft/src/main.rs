@@ -43,16 +43,18 @@ async fn run(flags: Flags) -> Result<()> {
         heartbeat_interval: flags.election_timeout_ms / 3,
         election_timeout_min: flags.election_timeout_ms,
         election_timeout_max: flags.election_timeout_ms * 2,
-        enable_pre_vote: Some(true),
+        enable_pre_vote: Some(!flags.no_pre_vote),
         // Without this, a leader that can send but not receive prevents elections forever.
         quorum_loss_probe_interval: Some(flags.election_timeout_ms * 4),
         snapshot_policy: SnapshotPolicy::LogsSinceLast(flags.snapshot_entries),
-        max_in_snapshot_log_to_keep: flags.snapshot_entries / 5,
+        max_in_snapshot_log_to_keep: flags.log_tail,
+        max_payload_entries: flags.batch_entries,
         ..Config::default()
     };
-    let log = log::Log::open(flags.id, &flags.data)?;
     let machine = Machine::open(&flags.data)?;
-    let raft = Raft::new(flags.id, Arc::new(config), network::Network, log, machine.clone()).await?;
+    let log = log::Log::open(&flags, machine.clone())?;
+    let network = network::Network { max_inflight: flags.max_inflight };
+    let raft = Raft::new(flags.id, Arc::new(config), network, log, machine.clone()).await?;
     if !flags.join && !raft.is_initialized().await? {
         let members = flags.cluster.iter().map(|(id, address)| (*id, BasicNode::new(address)));
         raft.initialize(members.collect::<BTreeMap<_, _>>()).await?;
