@@ -17,8 +17,8 @@ use std::{net::TcpListener, sync::mpsc};
 fn main() -> Result<()> {
     env_logger::init_from_env(env_logger::Env::new().default_filter_or("info"));
     let flags = flags::Flags::parse()?;
-    let mut node = Node::open(&flags)?;
     let (sender, inputs) = mpsc::sync_channel(1024);
+    let mut node = Node::open(flags.clone(), sender.clone())?;
     network::spawn(TcpListener::bind(flags.cluster[&flags.id])?, sender.clone());
     http::spawn(TcpListener::bind(flags.http)?, move |request| {
         let (reply, response) = mpsc::channel();
@@ -30,7 +30,7 @@ fn main() -> Result<()> {
     let mut last_tick = Instant::now();
     loop {
         let first = inputs.recv_timeout(tick.saturating_sub(last_tick.elapsed()));
-        // A batch of inputs shares one sync.
+        // A batch of inputs shares one write.
         node.process(first.into_iter().chain(inputs.try_iter().take(256)))?;
         if last_tick.elapsed() >= tick {
             last_tick = Instant::now();

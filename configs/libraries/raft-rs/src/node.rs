@@ -1,21 +1,25 @@
 //! Drives the RawNode and applies its entries, on one thread.
 
 use crate::http::{Request, Response};
-use crate::{events::event, flags::Flags, kv::Kv, network::Network, store::Store};
+use crate::{events::event, flags::Flags, kv::Kv, network::Network, store::Store, wal::Syncer};
 use anyhow::{Result, ensure};
 use protobuf::Message as _;
 use raft::{StateRole, prelude::*};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use slog::Drain;
-use std::{collections::BTreeMap, net::SocketAddr, sync::mpsc::Sender};
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::mpsc::{self, Receiver, SyncSender};
+use std::{io, net::SocketAddr};
 
 pub const ELECTION_TICKS: u32 = 10;
 
-type Reply = Sender<Result<Response>>;
+type Reply = mpsc::Sender<Result<Response>>;
 
 pub enum Input {
     Tick,
+    /// Wakes the loop after a sync.
+    Synced,
     Peer(SocketAddr, Box<Message>),
     Client(Request, Reply),
 }
@@ -40,12 +44,28 @@ struct Read {
     reply: Reply,
 }
 
+/// What remains to be done for a Ready once it is durable, along with all earlier ones.
+struct Pending {
+    number: u64,
+    /// Delivers the result of the sync, if the Ready needs one.
+    synced: Option<Receiver<io::Result<()>>>,
+    hard: HardState,
+    snapshot: Snapshot,
+    entries: Vec<Entry>,
+    messages: Vec<Message>,
+}
+
 pub struct Node {
+    flags: Flags,
     raw: RawNode<Store>,
     network: Network,
     state: State,
-    snapshot_entries: u64,
-    step_down: bool,
+    syncer: Syncer,
+    inputs: SyncSender<Input>,
+    pending: VecDeque<Pending>,
+    /// The term and the vote that a crash cannot undo.
+    durable: HardState,
+    reported_commit: u64,
     /// By term and index, which identify an entry.
     proposals: BTreeMap<(u64, u64), Reply>,
     reads: BTreeMap<u64, Read>,
@@ -53,32 +73,41 @@ pub struct Node {
 }
 
 impl Node {
-    pub fn open(flags: &Flags) -> Result<Self> {
+    pub fn open(flags: Flags, inputs: SyncSender<Input>) -> Result<Self> {
         let mut store = Store::open(&flags.data)?;
-        if !flags.join && store.base() == 0 {
+        if !flags.join && store.snapshot.is_empty() {
             // No entry lists the initial members. Starting from a snapshot ensures that a new member learns of them.
             let state = State { members: flags.cluster.clone(), ..State::default() };
             let snapshot = state.snapshot(1, 1, ConfState::from((flags.cluster.keys().copied(), [])))?;
             store.save(HardState { term: 1, commit: 1, ..HardState::new() }, &snapshot, &[])?;
         }
+        let (HardState { term, vote, .. }, last) = (&store.hard, store.last_index()?);
+        let vote = (*vote != 0).then_some(vote);
+        event!("start", "term": term, "for": vote, "last_index": last, "last_term": store.term(last)?);
         let config = Config {
             election_tick: ELECTION_TICKS as usize,
-            applied: store.base(),
-            max_size_per_msg: 1 << 20,
+            applied: store.snapshot.get_metadata().index,
+            max_size_per_msg: flags.batch_bytes,
+            max_committed_size_per_ready: flags.batch_bytes,
+            max_inflight_msgs: flags.max_inflight,
             check_quorum: true,
-            pre_vote: true,
+            pre_vote: !flags.no_pre_vote,
             ..Config::new(flags.id)
         };
         let snapshot = store.snapshot.clone();
         let mut node = Self {
+            durable: store.hard.clone(),
+            reported_commit: store.hard.commit,
             raw: RawNode::new(&config, store, &slog::Logger::root(slog_stdlog::StdLog.fuse(), slog::o!()))?,
             network: Network::new(flags.cluster[&flags.id]),
             state: State::default(),
-            snapshot_entries: flags.snapshot_entries,
-            step_down: !flags.no_step_down,
+            syncer: Syncer::spawn(),
+            inputs,
+            pending: VecDeque::new(),
             proposals: BTreeMap::new(),
             reads: BTreeMap::new(),
             last_read: 0,
+            flags,
         };
         node.restore(&snapshot)?;
         Ok(node)
@@ -89,14 +118,22 @@ impl Node {
         for input in inputs {
             match input {
                 Input::Tick => _ = self.raw.tick(),
+                Input::Synced => {}
                 Input::Peer(_, message) if message.to != self.raw.raft.id => {} // For a former member at this address.
                 Input::Peer(address, message) => {
+                    // A Ready shows only the final state. If it spanned two terms or a snapshot, the events
+                    // could omit a vote or an entry that this node acknowledges.
+                    if message.term > self.raw.raft.term
+                        || matches!(message.msg_type, MessageType::MsgTimeoutNow | MessageType::MsgSnapshot)
+                    {
+                        self.flush()?;
+                    }
                     self.network.addresses.insert(message.from, address);
                     let _ = self.raw.step(*message); // Rejects responses of removed members.
                 }
                 Input::Client(request, reply) => {
                     if matches!(request, Request::Status) {
-                        self.flush()?; // A crash must not undo the reported term.
+                        self.flush()?; // The library may have accepted a snapshot that the state still lacks.
                     }
                     if let Some(response) = self.handle(request, &reply).transpose() {
                         let _ = reply.send(response);
@@ -146,6 +183,7 @@ impl Node {
     }
 
     fn flush(&mut self) -> Result<()> {
+        self.finish_pending(false)?;
         while self.raw.has_ready() {
             self.handle_ready()?;
         }
@@ -166,49 +204,102 @@ impl Node {
 
     fn handle_ready(&mut self) -> Result<()> {
         let mut ready = self.raw.ready();
-        let mut snapshots_to = self.send(ready.take_messages());
-        if ready.must_sync() {
-            let hard = self.raw.raft.hard_state();
-            self.raw.mut_store().save(hard, ready.snapshot(), ready.entries())?;
-        }
-        self.restore(ready.snapshot())?;
-        for run in ready.entries().chunk_by(|a, b| a.term == b.term) {
-            event!("append", "index": run[0].index, "term": run[0].term, "count": run.len());
-        }
-        if ready.ss().is_some_and(|soft| soft.raft_state == StateRole::Leader) {
-            event!("leader", "term": self.raw.raft.term);
-        }
-        snapshots_to.extend(self.send(ready.take_persisted_messages()));
+        self.report_decisions(&ready)?;
         for confirmed in ready.take_read_states() {
             let id = u64::from_le_bytes(confirmed.request_ctx[..].try_into()?);
             self.reads.entry(id).and_modify(|read| read.index = Some(confirmed.index));
         }
-        let (number, committed) = (ready.number(), ready.take_committed_entries());
-        // Unlike advance(), these calls leave new messages and commits to the next Ready.
+        let (messages, committed) = (ready.take_messages(), ready.take_committed_entries());
+        // An election would panic between a snapshot's Ready and advance_apply(), so a snapshot cannot wait.
+        let blocks = self.flags.sync_appends || !ready.snapshot().is_empty();
+        self.write(&mut ready)?;
         self.raw.advance_append_async(ready);
-        self.raw.on_persist_ready(number);
+        self.send(messages); // A leader replicates while it syncs.
         committed.iter().try_for_each(|entry| self.apply(entry))?;
+        self.finish_pending(blocks)?;
         self.raw.advance_apply();
         if let Some(last) = committed.last() {
             // A new member rejects a snapshot whose configuration does not include it.
             let reconfigured = committed.iter().any(|entry| entry.entry_type == EntryType::EntryConfChange);
-            if reconfigured || last.index - self.raw.store().base() >= self.snapshot_entries {
+            let since_snapshot = last.index - self.raw.store().snapshot.get_metadata().index;
+            if reconfigured || since_snapshot >= self.flags.snapshot_entries {
                 let snapshot = self.state.snapshot(last.index, last.term, self.config())?;
-                self.raw.mut_store().compact(&snapshot)?;
+                self.raw.mut_store().compact(snapshot, self.flags.log_tail)?;
+                eprintln!("saved a local snapshot");
             }
-        }
-        for id in snapshots_to {
-            // The leader now probes the follower, and sends the snapshot again if it was lost.
-            self.raw.report_snapshot(id, SnapshotStatus::Finish);
         }
         Ok(())
     }
 
-    /// Returns the recipients of snapshots.
-    fn send(&mut self, messages: Vec<Message>) -> Vec<u64> {
-        let snapshots_to = messages.iter().filter(|m| m.msg_type == MessageType::MsgSnapshot).map(|m| m.to).collect();
-        messages.into_iter().for_each(|message| self.network.send(message));
-        snapshots_to
+    /// Makes the Ready readable from the store, and starts its sync.
+    fn write(&mut self, ready: &mut Ready) -> Result<()> {
+        let (hard, mut synced) = (self.raw.raft.hard_state(), None);
+        if ready.must_sync() {
+            self.raw.mut_store().save(hard.clone(), ready.snapshot(), ready.entries())?;
+            let ((sender, receiver), inputs) = (mpsc::channel(), self.inputs.clone());
+            synced = Some(receiver);
+            self.syncer.request(&self.raw.store().wal, move |result| {
+                let _ = sender.send(result);
+                let _ = inputs.try_send(Input::Synced); // If the queue is full, the loop wakes anyway.
+            });
+        }
+        let (snapshot, entries, messages) =
+            (ready.snapshot().clone(), ready.take_entries(), ready.take_persisted_messages());
+        self.pending.push_back(Pending { number: ready.number(), synced, hard, snapshot, entries, messages });
+        Ok(())
+    }
+
+    fn finish_pending(&mut self, blocks: bool) -> Result<()> {
+        while let Some(ready) = self.pending.pop_front() {
+            if let Some(synced) = &ready.synced {
+                let Some(result) = (if blocks { Some(synced.recv()?) } else { synced.try_recv().ok() }) else {
+                    self.pending.push_front(ready);
+                    break;
+                };
+                result?;
+            }
+            let HardState { term, vote, .. } = ready.hard;
+            if term != self.durable.term {
+                event!("term", "term": term);
+            }
+            if vote != 0 && (term, vote) != (self.durable.term, self.durable.vote) {
+                event!("vote", "term": term, "for": vote);
+            }
+            self.durable = ready.hard;
+            if !ready.snapshot.is_empty() {
+                self.restore(&ready.snapshot)?;
+                eprintln!("saved the leader's snapshot");
+            }
+            for run in ready.entries.chunk_by(|a, b| a.term == b.term) {
+                event!("append", "index": run[0].index, "term": run[0].term, "count": run.len());
+            }
+            self.send(ready.messages);
+            self.raw.on_persist_ready(ready.number);
+        }
+        Ok(())
+    }
+
+    fn report_decisions(&mut self, ready: &Ready) -> Result<()> {
+        let raft = &self.raw.raft;
+        if ready.ss().is_some_and(|soft| soft.raft_state == StateRole::Leader) {
+            event!("leader", "term": raft.term);
+        }
+        let index = raft.raft_log.committed;
+        if index > self.reported_commit && raft.state == StateRole::Leader {
+            event!("commit", "index": index, "term": raft.raft_log.term(index)?, "leader_term": raft.term);
+        }
+        self.reported_commit = index;
+        Ok(())
+    }
+
+    fn send(&mut self, messages: Vec<Message>) {
+        for message in messages {
+            if message.msg_type == MessageType::MsgSnapshot {
+                // The leader now probes the follower, and sends the snapshot again if it was lost.
+                self.raw.report_snapshot(message.to, SnapshotStatus::Finish);
+            }
+            self.network.send(message);
+        }
     }
 
     fn restore(&mut self, snapshot: &Snapshot) -> Result<()> {
@@ -217,6 +308,7 @@ impl Node {
             self.network.addresses.extend(&self.state.members);
             let SnapshotMetadata { index, term, .. } = snapshot.get_metadata();
             event!("snapshot", "index": index, "term": term, "hash": self.state.kv.hash());
+            event!("configuration", "voters": snapshot.get_metadata().get_conf_state().voters);
         }
         Ok(())
     }
@@ -225,13 +317,14 @@ impl Node {
         let mut response = Response::Done;
         if entry.entry_type == EntryType::EntryConfChange {
             let change = ConfChange::parse_from_bytes(&entry.data)?;
-            self.raw.apply_conf_change(&change)?;
+            let config = self.raw.apply_conf_change(&change)?;
+            event!("configuration", "voters": config.voters);
             if let Some(address) = serde_json::from_slice(&entry.context)? {
                 self.state.members.insert(change.node_id, address);
                 self.network.addresses.insert(change.node_id, address);
             } else if change.change_type == ConfChangeType::RemoveNode {
                 self.state.members.remove(&change.node_id);
-                if self.step_down && change.node_id == self.raw.raft.id {
+                if !self.flags.no_step_down && change.node_id == self.raw.raft.id {
                     // A removed leader would prevent elections: https://github.com/tikv/raft-rs/pull/584
                     let term = self.raw.raft.term;
                     self.raw.raft.become_follower(term, raft::INVALID_ID);
@@ -256,12 +349,12 @@ impl Node {
         let member = |(id, address)| json!({"id": id, "address": address, "voter": voters.contains(id)});
         json!({
             "role": match raft.state {
-                StateRole::Leader => "leader",
-                StateRole::Candidate | StateRole::PreCandidate => "candidate",
+                StateRole::Leader if raft.term == self.durable.term => "leader",
+                StateRole::Leader | StateRole::Candidate | StateRole::PreCandidate => "candidate",
                 StateRole::Follower if raft.promotable() => "follower",
                 StateRole::Follower => "learner",
             },
-            "term": raft.term,
+            "term": self.durable.term,
             "commit_index": raft.raft_log.committed,
             "applied_index": raft.raft_log.applied,
             "state_hash": self.state.kv.hash(),
