@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
+	"slices"
 	"time"
 
 	"go.etcd.io/raft/v3"
@@ -20,7 +21,7 @@ func emit(kind string, f fields) {
 }
 
 func (n *node) reportStart() {
-	hard, last := n.storage.hard, must(n.storage.LastIndex())
+	hard, last := n.durable, n.last
 	event := fields{"id": *id, "term": hard.GetTerm(), "for": nil, "last_index": last, "last_term": must(n.storage.Term(last))}
 	if hard.GetVote() != raft.None {
 		event["for"] = hard.GetVote()
@@ -28,34 +29,50 @@ func (n *node) reportStart() {
 	emit("start", event)
 }
 
-// reportElection and reportLog compare a stored Ready with the previous hard state and last index.
-func (n *node) reportElection(rd raft.Ready, old *pb.HardState, last uint64) {
-	term, vote := n.storage.hard.GetTerm(), n.storage.hard.GetVote()
+// reportDecisions reports a leader's election and commits, which precede the sync of their Ready.
+func (n *node) reportDecisions(rd raft.Ready) {
+	status := n.raft.BasicStatus()
+	term, commit, oldCommit := status.GetTerm(), status.GetCommit(), n.reportedCommit
+	n.reportedCommit = commit
+	if status.RaftState != raft.StateLeader {
+		return
+	}
+	// A new leader appends an empty entry.
+	if own := slices.IndexFunc(rd.Entries, func(e *pb.Entry) bool { return e.GetTerm() == term }); own >= 0 &&
+		rd.SoftState != nil {
+		last := rd.Entries[own].GetIndex() - 1
+		emit("leader", fields{"term": term, "last_index": last, "last_term": n.termAt(last, rd)})
+	}
+	if commit > oldCommit {
+		// The votes of others can elect a candidate before it has stored its term.
+		synced := term == n.durable.GetTerm()
+		emit("commit", fields{"index": commit, "term": n.termAt(commit, rd), "leader_term": term, "synced": synced})
+	}
+}
+
+// termAt also finds entries that the storage does not have yet.
+func (n *node) termAt(index uint64, rd raft.Ready) uint64 {
+	for _, w := range slices.Backward(slices.Concat(n.writes, []write{{entries: rd.Entries}})) {
+		if i := slices.IndexFunc(w.entries, func(e *pb.Entry) bool { return e.GetIndex() == index }); i >= 0 {
+			return w.entries[i].GetTerm()
+		}
+	}
+	return must(n.storage.Term(index))
+}
+
+func reportVote(old, hard *pb.HardState) {
+	term, vote := hard.GetTerm(), hard.GetVote()
 	if term != old.GetTerm() {
 		emit("term", fields{"term": term})
 	}
 	if vote != raft.None && (term != old.GetTerm() || vote != old.GetVote()) {
 		emit("vote", fields{"term": term, "for": vote})
 	}
-	if rd.SoftState != nil && rd.RaftState == raft.StateLeader {
-		emit("leader", fields{"term": term, "last_index": last, "last_term": must(n.storage.Term(last))})
-	}
 }
 
-func (n *node) reportLog(rd raft.Ready, old *pb.HardState, last uint64) {
-	if base := rd.Snapshot.GetMetadata().GetIndex(); base > 0 && base < last {
-		emit("truncate", fields{"index": base + 1})
-	} else if len(rd.Entries) > 0 && rd.Entries[0].GetIndex() <= last {
-		emit("truncate", fields{"index": rd.Entries[0].GetIndex()})
-	}
-	for _, e := range rd.Entries {
+// reportLog needs no truncate event, because a conflicting entry or snapshot implies one.
+func reportLog(w write) {
+	for _, e := range w.entries {
 		emit("append", fields{"index": e.GetIndex(), "term": e.GetTerm(), "hash": crc32.ChecksumIEEE(e.Data)})
-	}
-	if commit := n.storage.hard.GetCommit(); commit > old.GetCommit() {
-		event := fields{"index": commit, "term": must(n.storage.Term(commit))}
-		if n.raft.BasicStatus().RaftState == raft.StateLeader {
-			event["leader_term"] = n.storage.hard.GetTerm()
-		}
-		emit("commit", event)
 	}
 }

@@ -104,10 +104,13 @@ func (n *node) publishStatus() {
 	for _, m := range slices.Sorted(maps.Keys(n.state.Members)) {
 		members = append(members, fields{"id": m, "address": n.state.Members[m], "voter": slices.Contains(n.conf.Voters, m)})
 	}
-	hard := n.storage.hard
+	status := n.raft.BasicStatus()
+	if status.RaftState == raft.StateLeader && status.GetTerm() != n.durable.GetTerm() {
+		status.RaftState = raft.StateCandidate // The role must fit the reported term.
+	}
 	n.status.Store(&fields{
-		"role": roles[n.raft.BasicStatus().RaftState], "term": hard.GetTerm(), "members": members,
-		"commit_index": hard.GetCommit(), "applied_index": n.applied, "state_hash": fmt.Sprint(n.state.Hash),
-		"last_log_index": must(n.storage.LastIndex()), "log_base": must(n.storage.FirstIndex()) - 1,
+		"role": roles[status.RaftState], "term": n.durable.GetTerm(), "members": members,
+		"commit_index": status.GetCommit(), "applied_index": n.applied, "state_hash": fmt.Sprint(n.state.Hash),
+		"last_log_index": n.last, "log_base": must(n.storage.FirstIndex()) - 1,
 	})
 }

@@ -4,6 +4,7 @@ package main
 import (
 	"flag"
 	"log"
+	"math"
 	"net"
 	"net/http"
 	"strconv"
@@ -19,6 +20,11 @@ var (
 	join            = flag.Bool("join", false, "wait to be added to an existing cluster")
 	electionMillis  = flag.Uint("election-timeout-ms", 500, "election timeout in milliseconds")
 	snapshotEntries = flag.Uint64("snapshot-entries", 8192, "number of entries between snapshots")
+	logTail         = flag.Uint64("log-tail", math.MaxUint64, "entries to keep before a snapshot (if unset, a fifth of --snapshot-entries)")
+	batchBytes      = flag.Uint64("batch-bytes", 1<<20, "size limit of an append request, and of the entries to apply")
+	maxInflight     = flag.Int("max-inflight", 64, "number of append requests that may wait for a follower's response")
+	noPreVote       = flag.Bool("no-pre-vote", false, "disable PreVote")
+	syncAppends     = flag.Bool("sync-appends", false, "use Ready and Advance instead of AsyncStorageWrites")
 )
 
 // timeout limits client requests, and the wait for an unresponsive peer.
@@ -26,6 +32,9 @@ const timeout = 2 * time.Second
 
 func main() {
 	flag.Parse()
+	if *logTail == math.MaxUint64 {
+		*logTail = *snapshotEntries / 5
+	}
 	members := map[uint64]string{}
 	for peer := range strings.SplitSeq(*cluster, ",") {
 		name, address, _ := strings.Cut(peer, "=")

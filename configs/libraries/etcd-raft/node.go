@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/binary"
 	"encoding/json"
+	"log"
 	"maps"
 	"net/http"
 	"slices"
@@ -23,13 +24,19 @@ type node struct {
 	waiting sync.Map // From request ID to chan result.
 	status  atomic.Pointer[fields]
 
-	raft      *raft.RawNode
-	storage   *storage
-	transport *transport
-	state     state
-	conf      *pb.ConfState
-	applied   uint64
-	reads     []raft.ReadState // Confirmed reads that wait for their index to be applied.
+	raft           *raft.RawNode
+	storage        *storage
+	transport      *transport
+	state          state
+	conf           *pb.ConfState
+	applied        uint64
+	snapshotIndex  uint64 // Of the last snapshot, which may still be queued.
+	last           uint64 // The end of the log, including queued entries.
+	reportedCommit uint64
+	durable        *pb.HardState    // The term and the vote that a crash cannot undo.
+	writes         []write          // The queue of the storage.
+	writing        bool             // Whether a goroutine is saving the start of that queue.
+	reads          []raft.ReadState // Confirmed reads that wait for their index to be applied.
 }
 
 func newNode(members map[uint64]string) *node {
@@ -38,17 +45,18 @@ func newNode(members map[uint64]string) *node {
 	if n.storage.snapshotIndex == 0 && !*join {
 		// The library recommends that all initial members start from the same snapshot.
 		one, conf := new(uint64(1)), &pb.ConfState{Voters: slices.Sorted(maps.Keys(members))}
-		n.storage.save(raft.Ready{HardState: &pb.HardState{Term: one, Commit: one}, Snapshot: &pb.Snapshot{
+		n.storage.save(write{hard: &pb.HardState{Term: one, Commit: one}, snapshot: &pb.Snapshot{
 			Metadata: &pb.SnapshotMetadata{Index: one, Term: one, ConfState: conf},
 			Data:     must(json.Marshal(state{Values: map[string]string{}, Members: members})),
 		}})
 	}
+	n.durable, n.last, n.reportedCommit = n.storage.hard, n.storage.last, n.storage.hard.GetCommit()
 	n.reportStart()
 	n.restore(must(n.storage.Snapshot()))
 	n.raft = must(raft.NewRawNode(&raft.Config{
-		ID: *id, Storage: n.storage, Applied: n.applied,
-		ElectionTick: electionTicks, HeartbeatTick: 1, MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 64,
-		PreVote: true, CheckQuorum: true, StepDownOnRemoval: true, DisableProposalForwarding: true,
+		ID: *id, Storage: n.storage, Applied: n.applied, AsyncStorageWrites: !*syncAppends,
+		ElectionTick: electionTicks, HeartbeatTick: 1, MaxSizePerMsg: *batchBytes, MaxInflightMsgs: *maxInflight,
+		PreVote: !*noPreVote, CheckQuorum: true, StepDownOnRemoval: true, DisableProposalForwarding: true,
 	}))
 	n.publishStatus()
 	return n
@@ -62,7 +70,7 @@ func (n *node) run() {
 			n.raft.Tick()
 		case task := <-n.tasks:
 			task()
-			for range len(n.tasks) { // Queued tasks share one sync.
+			for range len(n.tasks) { // Queued tasks share one Ready.
 				(<-n.tasks)()
 			}
 		}
@@ -82,26 +90,106 @@ func (n *node) step(m *pb.Message) {
 func (n *node) flush() {
 	for n.raft.HasReady() {
 		rd := n.raft.Ready()
-		old, last := n.storage.hard, must(n.storage.LastIndex())
-		n.storage.save(rd)
-		n.reportElection(rd, old, last)
-		n.restore(rd.Snapshot)
-		n.reportLog(rd, old, last)
+		if len(rd.Entries) > 0 {
+			n.last = rd.Entries[len(rd.Entries)-1].GetIndex()
+		} else if !raft.IsEmptySnap(rd.Snapshot) {
+			n.last = rd.Snapshot.Metadata.GetIndex()
+		}
+		n.reportDecisions(rd)
 		n.publishStatus() // Otherwise a follower could report entries that its leader seems to lack.
-		for _, m := range rd.Messages {
+		if *syncAppends {
+			n.store(write{hard: rd.HardState, snapshot: rd.Snapshot, entries: rd.Entries, mustSync: rd.MustSync})
+			n.deliver(rd.Messages)
+			n.applyAll(rd.CommittedEntries)
+			n.raft.Advance(rd)
+		} else {
+			n.deliver(rd.Messages)
+		}
+		n.reads = append(n.reads, rd.ReadStates...)
+	}
+	n.reads = slices.DeleteFunc(n.reads, n.finishRead)
+	n.publishStatus()
+}
+
+func (n *node) deliver(messages []*pb.Message) {
+	for _, m := range messages {
+		switch m.GetTo() {
+		case raft.LocalAppendThread:
+			hard := &pb.HardState{Term: m.Term, Vote: m.Vote, Commit: m.Commit}
+			// Responses need a sync. A new term or vote gets one regardless, because the events report it.
+			mustSync := len(m.Entries) > 0 || !raft.IsEmptyHardState(hard) &&
+				(len(m.Responses) > 0 || raft.MustSync(hard, n.durable, 0))
+			n.store(write{hard: hard, snapshot: m.Snapshot, entries: m.Entries, mustSync: mustSync, responses: m.Responses})
+		case raft.LocalApplyThread:
+			n.applyAll(m.Entries)
+			n.deliver(m.Responses)
+		case *id:
+			_ = n.raft.Step(m)
+		default:
 			n.transport.send(m)
 		}
-		oldConf := n.conf
-		for _, entry := range rd.CommittedEntries {
-			n.apply(entry)
+	}
+}
+
+func (n *node) store(w write) {
+	if *syncAppends {
+		n.storage.save(w)
+		n.finishWrite(w)
+		return
+	}
+	n.writes = append(n.writes, w)
+	n.startWrites()
+}
+
+// startWrites saves the queue on another goroutine. Writes that are queued meanwhile share the next sync.
+func (n *node) startWrites() {
+	if n.writing || len(n.writes) == 0 {
+		return
+	}
+	n.writing = true
+	batch := n.writes
+	go func() {
+		n.storage.save(batch...)
+		n.tasks <- func() {
+			for _, w := range batch {
+				n.finishWrite(w)
+			}
+			n.writes, n.writing = n.writes[len(batch):], false
+			n.startWrites()
 		}
-		n.reads = slices.DeleteFunc(append(n.reads, rd.ReadStates...), n.finishRead)
-		n.raft.Advance(rd)
-		// A new member rejects a snapshot that does not list it.
-		if n.conf != oldConf || n.applied-n.storage.snapshotIndex >= max(*snapshotEntries, 1) {
-			n.storage.takeSnapshot(n.applied, *snapshotEntries/5, n.conf, must(json.Marshal(n.state)))
-		}
-		n.publishStatus()
+	}()
+}
+
+func (n *node) finishWrite(w write) {
+	if w.local {
+		log.Print("saved a local snapshot")
+		return
+	}
+	if !raft.IsEmptyHardState(w.hard) {
+		reportVote(n.durable, w.hard)
+		n.durable = w.hard
+	}
+	if !raft.IsEmptySnap(w.snapshot) {
+		n.restore(w.snapshot)
+		log.Print("saved the leader's snapshot")
+	}
+	reportLog(w)
+	n.deliver(w.responses)
+}
+
+func (n *node) applyAll(entries []*pb.Entry) {
+	oldConf := n.conf
+	for _, entry := range entries {
+		n.apply(entry)
+	}
+	// A new member rejects a snapshot that does not list it.
+	if n.conf != oldConf || len(entries) > 0 && n.applied-n.snapshotIndex >= *snapshotEntries {
+		last := entries[len(entries)-1]
+		n.snapshotIndex = n.applied
+		n.store(write{local: true, snapshot: &pb.Snapshot{
+			Metadata: &pb.SnapshotMetadata{Index: last.Index, Term: last.Term, ConfState: n.conf},
+			Data:     must(json.Marshal(n.state)),
+		}})
 	}
 }
 
@@ -110,6 +198,7 @@ func (n *node) restore(snapshot *pb.Snapshot) {
 		return
 	}
 	n.state, n.applied = state{}, snapshot.Metadata.GetIndex()
+	n.snapshotIndex = n.applied
 	check(json.Unmarshal(snapshot.Data, &n.state))
 	emit("snapshot", fields{"index": n.applied, "term": snapshot.Metadata.GetTerm(), "hash": n.state.Hash})
 	n.configure(snapshot.Metadata.ConfState)

@@ -14,5 +14,11 @@ knobs:
     usual: []
     often: [--snapshot-entries=50]
     always: [--snapshot-entries=2]
+  log-tail: {usual: [], none: [--log-tail=0]}
+  batches: {usual: [], small: [--batch-bytes=256]}
+  inflight: {usual: [], one: [--max-inflight=1]}
+  appends: {usual: [], synchronous: [--sync-appends]}
+  elections: {usual: [], without-pre-vote: [--no-pre-vote]}
+activities: {snapshot-save: saved a local snapshot, snapshot-install: "saved the leader's snapshot"}
 raft-events: {log: stdout}
 log-alarms: ["panic", "fatal"]
