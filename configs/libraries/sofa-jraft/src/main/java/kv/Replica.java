@@ -11,8 +11,11 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import com.alipay.sofa.jraft.util.Utils;
+import com.google.protobuf.Message;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -33,16 +36,29 @@ final class Replica {
 
   Replica(Flags flags) throws IOException {
     var self = peer(flags.id(), flags.cluster().get(flags.id()));
-    node = new NodeImpl("kv", self);
+    node = new NodeImpl("kv", self) {
+      // A granted vote must survive a restart, whether or not the storage has reported it.
+      @Override
+      public Message handleRequestVoteRequest(RequestVoteRequest request) {
+        var response = super.handleRequestVoteRequest(request);
+        if (response instanceof RequestVoteResponse vote && vote.getGranted()) {
+          int candidate = PeerId.parsePeer(request.getServerId()).getIdx();
+          Events.print("vote", Map.of("term", vote.getTerm(), "for", candidate));
+        }
+        return response;
+      }
+    };
     var options = new NodeOptions();
     options.setServiceFactory(storage);
-    options.setFsm(new Machine(store, flags.snapshotEntries(),
+    options.setFsm(new Machine(store, storage, flags.snapshotEntries(),
         () -> Utils.runInThread(() -> node.snapshot(status -> {}))));
     options.setElectionTimeoutMs(flags.electionTimeoutMs());
     // By default, both equal the election timeout. A candidate holds its lock while it connects,
     // so a longer connect timeout would let one unreachable peer fail every election.
     options.getRaftOptions().setMaxElectionDelayMs(flags.electionTimeoutMs());
     options.setRpcConnectTimeoutMs(flags.electionTimeoutMs());
+    options.getRaftOptions().setMaxEntriesSize(flags.batchEntries());
+    options.getRaftOptions().setMaxReplicatorInflightMsgs(flags.maxInflight());
     options.setLogUri(directory(flags, "log"));
     options.setRaftMetaUri(directory(flags, "meta"));
     options.setSnapshotUri(directory(flags, "snapshots"));
