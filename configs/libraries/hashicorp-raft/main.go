@@ -6,7 +6,6 @@ import (
 	"flag"
 	"log"
 	"net/http"
-	"os"
 	"strings"
 	"time"
 
@@ -21,6 +20,9 @@ var (
 	join            = flag.Bool("join", false, "wait to be added to an existing cluster")
 	electionMillis  = flag.Uint("election-timeout-ms", 500, "election timeout in milliseconds")
 	snapshotEntries = flag.Uint64("snapshot-entries", 8192, "number of entries between snapshots")
+	batchEntries    = flag.Int("batch-entries", 64, "number of entries in an append request")
+	maxInflight     = flag.Int("max-inflight", raft.DefaultMaxRPCsInFlight, "depth of the replication pipeline; 1 disables it")
+	noPreVote       = flag.Bool("no-pre-vote", false, "disable PreVote")
 )
 
 // timeout limits RPCs, and the wait for the library to accept a request.
@@ -44,7 +46,8 @@ func run() error {
 	if ownAddress == "" {
 		return errors.New("--cluster has no address for --id=" + *id)
 	}
-	transport, err := raft.NewTCPTransport(ownAddress, nil, 3, timeout, os.Stderr)
+	transport, err := raft.NewTCPTransportWithConfig(ownAddress, nil,
+		&raft.NetworkTransportConfig{MaxPool: 3, MaxRPCsInFlight: *maxInflight, Timeout: timeout})
 	if err != nil {
 		return err
 	}
@@ -83,6 +86,8 @@ func config() *raft.Config {
 	c.SnapshotThreshold = *snapshotEntries
 	c.SnapshotInterval = 100 * time.Millisecond // The default is longer than a test.
 	c.TrailingLogs = max(*snapshotEntries/5, 1)
+	c.MaxAppendEntries = *batchEntries
+	c.PreVoteDisabled = *noPreVote
 	c.ShutdownOnRemove = false
 	return c
 }

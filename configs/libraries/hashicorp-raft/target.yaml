@@ -14,5 +14,9 @@ knobs:
     usual: []
     often: [--snapshot-entries=50]
     always: [--snapshot-entries=2]
+  batches: {usual: [], small: [--batch-entries=4]}
+  inflight: {usual: [], one: [--max-inflight=1], many: [--max-inflight=128]}
+  elections: {usual: [], without-pre-vote: [--no-pre-vote]}
+activities: {snapshot-save: snapshot complete up to, snapshot-install: Installed remote snapshot}
 raft-events: {log: stdout}
 log-alarms: ["panic", "fatal"]
