@@ -281,11 +281,11 @@ impl Node {
 
     fn report_decisions(&mut self, ready: &Ready) -> Result<()> {
         let raft = &self.raw.raft;
+        let index = raft.raft_log.committed;
+        // Votes carry a commit index, so the Ready of an election can contain another leader's commit.
         if ready.ss().is_some_and(|soft| soft.raft_state == StateRole::Leader) {
             event!("leader", "term": raft.term);
-        }
-        let index = raft.raft_log.committed;
-        if index > self.reported_commit && raft.state == StateRole::Leader {
+        } else if index > self.reported_commit && raft.state == StateRole::Leader {
             event!("commit", "index": index, "term": raft.raft_log.term(index)?, "leader_term": raft.term);
         }
         self.reported_commit = index;
