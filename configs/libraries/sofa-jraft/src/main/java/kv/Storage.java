@@ -44,21 +44,13 @@ final class Storage extends DefaultJRaftServiceFactory {
 
   @Override
   public LogStorage createLogStorage(String uri, RaftOptions options) {
+    // An append implies its truncation, whose own event could follow that of a later snapshot.
     log = new RocksDBLogStorage(uri, options) {
       @Override
       public int appendEntries(List<LogEntry> entries) {
         int synced = super.appendEntries(entries);
         entries.stream().limit(synced).map(LogEntry::getId).forEach(
             id -> Events.print("append", Map.of("index", id.getIndex(), "term", id.getTerm())));
-        return synced;
-      }
-
-      @Override
-      public boolean truncateSuffix(long lastKept) {
-        boolean synced = super.truncateSuffix(lastKept);
-        if (synced) {
-          Events.print("truncate", Map.of("index", lastKept + 1));
-        }
         return synced;
       }
     };
