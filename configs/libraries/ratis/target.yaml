@@ -27,5 +27,8 @@ knobs:
     usual: []
     often: [--snapshot-entries=50]
     always: [--snapshot-entries=2]
+  batches: {usual: [], small: [--batch-entries=4]}
+  inflight: {usual: [], one: [--max-inflight=1]}
+activities: {snapshot-save: Took a snapshot, snapshot-install: successfully install the entire snapshot}
 raft-events: {log: stdout}
 log-alarms: [{matches: "^fatal: "}, AssertionError, OutOfMemoryError]

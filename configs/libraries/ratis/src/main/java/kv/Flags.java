@@ -7,11 +7,11 @@ import java.util.TreeMap;
 
 /** The command line. The cluster maps IDs to peer addresses, and includes this node. */
 record Flags(int id, Map<Integer, String> cluster, String http, Path data, boolean join,
-    int electionTimeoutMs, int snapshotEntries) {
+    int electionTimeoutMs, int snapshotEntries, int batchEntries, int maxInflight) {
 
   static Flags parse(String[] args) {
     var given = new HashMap<>(Map.of("--election-timeout-ms", "1000", "--snapshot-entries", "10000",
-        "--join", "false"));
+        "--join", "false", "--batch-entries", "0", "--max-inflight", "8"));
     for (String arg : args) {
       String[] pair = arg.split("=", 2);
       given.put(pair[0], pair.length == 2 ? pair[1] : "true");
@@ -24,7 +24,9 @@ record Flags(int id, Map<Integer, String> cluster, String http, Path data, boole
     var flags = new Flags(Integer.parseInt(take(given, "--id")), cluster, take(given, "--http"),
         Path.of(take(given, "--data")), Boolean.parseBoolean(take(given, "--join")),
         Integer.parseInt(take(given, "--election-timeout-ms")),
-        Integer.parseInt(take(given, "--snapshot-entries")));
+        Integer.parseInt(take(given, "--snapshot-entries")),
+        Integer.parseInt(take(given, "--batch-entries")),
+        Integer.parseInt(take(given, "--max-inflight")));
     if (!given.isEmpty()) {
       throw new IllegalArgumentException("unknown flags: " + given.keySet());
     }

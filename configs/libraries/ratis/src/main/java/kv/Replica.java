@@ -72,6 +72,8 @@ final class Replica {
     var timeout = TimeDuration.valueOf(flags.electionTimeoutMs(), MILLISECONDS);
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, timeout);
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, timeout.multiply(2));
+    RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, flags.batchEntries());
+    GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, flags.maxInflight());
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
     RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, flags.snapshotEntries());

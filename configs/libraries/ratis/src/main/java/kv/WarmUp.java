@@ -3,15 +3,14 @@ package kv;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.util.Map;
 
 /** Runs two nodes on loopback, so that build.sh can archive the classes that they load. */
 final class WarmUp {
   public static void main(String[] args) {
     try {
-      var cluster = Map.of(1, freeAddress(), 2, freeAddress());
-      var first = new Replica(new Flags(1, cluster, "", Path.of(args[0], "1"), false, 2000, 1));
-      var second = new Replica(new Flags(2, cluster, "", Path.of(args[0], "2"), false, 2000, 1));
+      String cluster = "--cluster=1=" + freeAddress() + ",2=" + freeAddress();
+      var first = start(1, cluster, args[0]);
+      var second = start(2, cluster, args[0]);
       for (int i = 0; i < 30 && !first.isLeader() && !second.isLeader(); i++) {
         Thread.sleep(1000);
       }
@@ -22,6 +21,12 @@ final class WarmUp {
     } catch (Exception e) {
       Server.fatal(e);
     }
+  }
+
+  private static Replica start(int id, String cluster, String directory) throws Exception {
+    return new Replica(Flags.parse(new String[] {"--id=" + id, cluster, "--http=",
+        "--data=" + Path.of(directory, "n" + id), "--election-timeout-ms=2000",
+        "--snapshot-entries=1"}));
   }
 
   private static String freeAddress() throws Exception {
