@@ -103,6 +103,12 @@ class ZooKeeper(unittest.TestCase):
         for xid, expected in [(1, "ok"), (2, "info foreign-reply impossible"), (-1, "info error 0")]:
             self.assertEqual(outcome("zookeeper.py", WRITE, [session, struct.pack(">iiqi", 16, xid, 5, 0)]), expected)
 
+    def test_a_linearizable_read_waits_for_a_committed_transaction(self) -> None:
+        session, no_node = struct.pack(">iiiq", 16, 0, 6000, 9), struct.pack(">iiqi", 16, 2, 5, -101)
+        for error, expected in [(-103, "ok None"), (-4, "info error -4")]:
+            barrier = struct.pack(">iiqi", 16, 1, 5, error)
+            self.assertEqual(outcome("zookeeper.py", READ, [session, barrier, no_node]), expected)
+
 
 class Ovsdb(unittest.TestCase):
     def test_the_results_of_half_a_transaction_are_impossible(self) -> None:
