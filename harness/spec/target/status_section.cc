@@ -10,7 +10,7 @@ namespace ordeal::harness {
 namespace {
 
 void describe_status_request(Keys& keys, std::string& path, StatusReading& reading) {
-  const bool is_probe = keys.has("resp") || keys.has("grpc");
+  const bool is_probe = keys.has("resp") || keys.has("grpc") || keys.has("http") || keys.has("adapter");
   reading.by_tcp = !is_probe && keys.has("send");
   if (!is_probe) keys.reject({"call", "proto"}, "requires grpc; add the server's address as grpc");
   if (reading.by_tcp)
@@ -19,17 +19,17 @@ void describe_status_request(Keys& keys, std::string& path, StatusReading& readi
   keys.add("path", path, a_url_path(),
            "URL path of the status page, such as `/status`, or use `send` for a TCP request",
            {.needed = !is_probe && !reading.by_tcp, .shorthand = true});
-  keys.reject_key_if(is_probe, "applies only to HTTP; remove it");
+  keys.reject_key_if(is_probe, "applies only to HTTP at `endpoint`; remove it");
   keys.add("method", reading.method, a_word("method", {"GET", "POST"}), "HTTP method");
   keys.add("body", reading.body, a_template(), "Request body");
   describe_headers(keys, reading.headers, of_node);
   static const Shape probe = Keys::expand(a_section<ChangeRequest>(describe_change));
-  for (const char* name : {"send", "resp", "grpc", "call", "proto"})
+  for (const char* name : {"http", "adapter", "send", "resp", "grpc", "call", "proto"})
     keys.add(name, probe.key(name).shape, probe.key(name).help);
   if (reading.by_tcp) path = template_of(*keys.find("send"), of_node);
   if (!is_probe) return;
-  describe_probe(keys, reading.probe.emplace(), "", "");
-  path = reading.probe->address;
+  describe_probe(keys, reading.probe.emplace(), "", keys.has("http") ? "GET" : "");
+  path = reading.probe->address.empty() ? "/" : reading.probe->address;
 }
 
 void describe_status_field(Keys& keys, StatusField& field) {
