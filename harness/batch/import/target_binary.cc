@@ -39,6 +39,9 @@ std::filesystem::path target_binary(const std::string& instead, const Target& ta
   if (!instead.empty()) {
     // This is a path, even without a slash: a user who names a file does not mean another one with this name on PATH.
     const auto binary = find_binary(std::filesystem::absolute(instead).string(), {});
+    // A command that passes it to another program may take a jar or a directory.
+    if (!binary && !target.command.empty() && target.command.front() != "${binary}" && std::filesystem::exists(instead))
+      return std::filesystem::absolute(instead).lexically_normal();
     if (!binary) throw ConfigError(fmt::format("--binary {}: no such file, or the file is not executable", instead));
     return *binary;
   }
