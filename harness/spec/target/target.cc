@@ -305,6 +305,8 @@ void describe_target(Keys& keys, Target& target) {
   keys.reject_key_if(true, "cannot be resolved here; use a complete target file");
   keys.add("extra-args", list_shape(a_string()), "Arguments to append to the base's command", {.former = "words"});
   keys.reject_key_if(true, "requires extends; name the base target with extends, or put the arguments in command");
+  keys.add("tied-to", map_shape(list_shape(a_string())),
+           "Keys that are [not inherited](#inheritance) if another is replaced");
   keys.add("name", target.name, a_string(), "System's name, which is shown in reports", {.required = true});
   describe_start(keys, target);
   describe_requests(keys, target);

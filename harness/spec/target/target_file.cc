@@ -95,6 +95,12 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
   // A calibration describes one program with its arguments.
   if (words || find(document.root, "command") != nullptr || find(document.root, "binary") != nullptr)
     taken(base, "calibration");
+  if (const YamlNode* ties = find(base, "tied-to"); ties != nullptr && find(document.root, "tied-to") == nullptr) {
+    for (const Entry& tie : std::vector(ties->entries)) {
+      if (find(document.root, tie.key) == nullptr) continue;
+      for (const YamlNode& key : tie.value.items) taken(base, key.text);
+    }
+  }
   merge(base, document.root);
   if (words) {
     const auto command = std::ranges::find(base.entries, "command", &Entry::key);
