@@ -88,11 +88,13 @@ class ProfileChooser {
   Profile choose_for_storage() && {
     profile_.tests_storage = true;
     const bool installs = focuses_on({snapshot_transfer});
-    settings_.nodes = std::clamp(installs || !one_in(3) ? 3 : 1, target_.nodes.least, target_.nodes.most);
+    settings_.nodes =
+        std::clamp(installs || focuses_on({election}) || !one_in(3) ? 3 : 1, target_.nodes.least, target_.nodes.most);
     profile_.failures = {Failure::kill};
-    include(profile_.failures, Failure::power_failure, 1, {nemesis::PowerFailureSpec{}});
+    if (installs && one_in(4)) include(profile_.failures, Failure::disk_error, 1, {nemesis::IoErrorSpec{}});
+    if (!one_in(4)) include(profile_.failures, Failure::power_failure, 1, {nemesis::PowerFailureSpec{}});
     include(profile_.degradations, Degradation::slow_disk, 1, {nemesis::SlowDiskSpec{}});
-    profile_.has_disk_faults = profile_.has(Failure::power_failure);
+    profile_.has_disk_faults = capabilities_.can({nemesis::PowerFailureSpec{}});
     choose_features(/*keeps_defaults=*/false);
     settings_.knobs.erase("snapshots");
     if (focuses_on({snapshot_save, snapshot_transfer})) set_knob_if_defined("snapshots", "often");
@@ -102,7 +104,10 @@ class ProfileChooser {
     if (focuses_on({action, snapshot_transfer}) && (installs ? !one_in(4) : one_in(2))) prefer_watchers();
     const Volume volume = volume_of(target_, installs ? snapshot_install_activity : log_rollover_activity);
     profile_.rolls_log_over = focuses_on({replication}) && volume.writes > 0 && one_in(is_cheap(volume) ? 2 : 6);
-    const double episodes = !installs && !profile_.rolls_log_over ? 16 : is_cheap(volume) ? 4 : 2;
+    const double episodes = focuses_on({election, restart})         ? 6
+                            : !installs && !profile_.rolls_log_over ? 16
+                            : is_cheap(volume)                      ? 4
+                                                                    : 2;
     if (installs && is_cheap(volume) && one_in(2)) set_knob_if_defined("snapshots", "always");
     scale_.episodes = static_cast<std::uint64_t>(std::ceil(episodes / profile_.pace.slowdown));
     return std::move(profile_);

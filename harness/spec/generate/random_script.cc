@@ -64,9 +64,10 @@ script::Script theme_script(std::uint64_t seed, const Capabilities& capabilities
 script::Script storage_script(std::uint64_t seed, const Capabilities& capabilities) {
   using enum Activity;
   if (!capabilities.can({nemesis::KillSpec{}})) return storm_script(seed, capabilities);
-  std::vector activities{action, snapshot_transfer, replication, action, snapshot_transfer,
-                         action, snapshot_save,     replication};
+  std::vector activities{action, snapshot_transfer, replication, action,  snapshot_transfer,
+                         action, snapshot_save,     replication, restart, election};
   if (std::ranges::count(supported_activities(capabilities), action) == 0) std::erase(activities, action);
+  if (!capabilities.can({nemesis::IoErrorSpec{}})) std::erase(activities, election);
   if (capabilities.target.nodes.most < 3) std::erase(activities, snapshot_transfer);
   nemesis::Draw random(seed);
   return script_with(storage_profile(activities[seed % activities.size()], capabilities, random), seed, capabilities,

@@ -84,7 +84,7 @@ TEST(RandomScript, RespectsTheSizeStorageAndExclusionsThatATargetDeclares) {
 TEST(StorageScript, IsSupportedByEveryTargetWithALeader) {
   for (const std::string& name : yaml_files(std::filesystem::path(ORDEAL_CONFIGS) / "targets")) {
     const Target target = load_target(name, ORDEAL_CONFIGS);
-    for (std::uint64_t seed = 0; target.leader && seed < (name == "etcd" ? 80U : 8U); ++seed) {
+    for (std::uint64_t seed = 0; target.leader && seed < (name == "etcd" ? 80U : 10U); ++seed) {
       SCOPED_TRACE(name + ", seed " + std::to_string(seed));
       const Script script = generate::storage_script(seed, target);
       EXPECT_TRUE(is_well_formed(script));

@@ -106,7 +106,10 @@ std::string text_of(std::chrono::nanoseconds delay) {
 
 DiskFault disk_fault_of(const Fault& fault) {
   if (const auto* error = std::get_if<IoError>(&fault)) {
-    return {.kind = DiskFault::Kind::fail, .call = error->call, .error = error->error == DiskError::eio ? EIO : ENOSPC};
+    return {.kind = DiskFault::Kind::fail,
+            .call = error->call,
+            .error = error->error == DiskError::eio ? EIO : ENOSPC,
+            .once = error->once};
   }
   if (const auto* slow = std::get_if<SlowDisk>(&fault)) return {.kind = DiskFault::Kind::slow, .delay = slow->delay};
   assert(std::holds_alternative<DiskFull>(fault));

@@ -99,6 +99,7 @@ int NodeDisk::State::error_for(DiskCall call, const UndoLog::Inode& file) {
   if (log.is_outside(file)) return 0;
   for (auto& [id, active] : faults) {
     if (active.fault.kind != DiskFault::Kind::fail || active.fault.call != call) continue;
+    if (active.fault.once && active.struck > 0) continue;
     ++active.struck;
     before_error();
     return active.fault.error;

@@ -39,6 +39,7 @@ struct DiskFault {
   } kind = Kind::fail;
   DiskCall call = DiskCall::fsync;
   int error = 0;
+  bool once = false;
   std::chrono::nanoseconds delay{0};
 };
 

@@ -26,7 +26,7 @@ std::vector<IoError> IoErrorSpec::choices() const {
   for (const DiskError error : errors)
     for (const DiskCall call : calls)
       for (const Selector& target : targets)
-        all.push_back({target, call, call == DiskCall::read ? DiskError::eio : error});
+        all.push_back({target, call, call == DiskCall::read ? DiskError::eio : error, once});
   return all;
 }
 

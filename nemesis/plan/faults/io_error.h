@@ -23,6 +23,7 @@ struct IoError {
   Selector selector;
   DiskCall call = DiskCall::fsync;
   DiskError error = DiskError::eio;
+  bool once = false;
   bool operator==(const IoError&) const = default;
 
   std::vector<Mistake> required() const {
@@ -36,6 +37,7 @@ struct IoErrorSpec {
   std::vector<Selector> targets{{NodeChoice::one}, {NodeChoice::leader}};
   std::vector<DiskCall> calls{DiskCall::write, DiskCall::fsync, DiskCall::rename};
   std::vector<DiskError> errors{DiskError::eio, DiskError::enospc};
+  bool once = false;
   bool operator==(const IoErrorSpec&) const = default;
 
   std::vector<IoError> choices() const;  // a read needs no space, so it always fails with EIO
@@ -51,6 +53,8 @@ struct IoErrorSpec {
     settings.choice(
         {.name = "errors", .in_schedule = "error", .noun = "error", .example = "[EIO]", .help = "Errors to return"},
         &IoErrorSpec::errors, &IoError::error);
+    settings.same({.name = "once", .help = "Fail only the first such call, so that a retry succeeds"},
+                  &IoErrorSpec::once, &IoError::once);
   }
 };
 

@@ -122,6 +122,9 @@ class Generator : Builder {
                                bool is_rare = false);
   void crash_during_writes(const std::string& subject);
   void crash_during_rollover(const std::string& subject);
+  void crash_during_recovery(const std::string& subject);
+  void fail_disk_during_election(const std::string& subject);
+  Failure some_crash();
   void slow_down_disks(const Names& nodes);
   void disturb_installation(const std::string& subject);
 

@@ -34,6 +34,10 @@ void Generator::storage_round() {
   add(script::CompareState{voters_, /*is_baseline=*/true});
   if (profile_.focus == Activity::action) {
     crash_at_file_operation({subject}, Activity::action, [&] { degradations_.push_back(some_action(subject)); });
+  } else if (profile_.focus == Activity::restart) {
+    crash_during_recovery(subject);
+  } else if (profile_.focus == Activity::election) {
+    fail_disk_during_election(subject);
   } else if (profile_.rolls_log_over) {
     crash_during_rollover(subject);
   } else {
@@ -63,11 +67,8 @@ void Generator::crash_at_file_operation(const Names& victims, Activity activity,
                        .at = nemesis::Place::named,
                        .node = victims.front()};
   event.count = one_in(2) ? random_.between(1, 24) : static_cast<std::int64_t>(up_to(6));
-  nemesis::Trigger point{.events = {event},
-                         .within = (is_rare                                   ? 20s
-                                    : activity == Activity::snapshot_transfer ? 3s
-                                                                              : 400ms) +
-                                   4 * lag_};
+  const bool needs_node = activity == Activity::snapshot_transfer || activity == Activity::restart;  // to come back
+  nemesis::Trigger point{.events = {event}, .within = (is_rare ? 20s : needs_node ? 3s : 400ms) + 4 * lag_};
   if (is_rare || (activity != Activity::replication && one_in(5))) {
     point.events.front() = {file_operation, 1, event.at, event.node, random_.one_of(std::array{"create", "rename"})};
     event.count = static_cast<std::int64_t>(up_to(4));
@@ -78,7 +79,7 @@ void Generator::crash_at_file_operation(const Names& victims, Activity activity,
     start();
     wait(1ms, 100ms);
   }
-  absences_.push_back(fail(victims, one_in(2) ? Failure::kill : profile_.failures.back()));
+  absences_.push_back(fail(victims, some_crash()));
   interrupt(name_of(activity), sees_files ? std::optional(point) : std::nullopt);
   if (!sees_files) return;
   const script::FaultInjected crash{absences_.back().fault.names.front()};
@@ -91,7 +92,8 @@ void Generator::crash_during_writes(const std::string& subject) {
   if (profile_.focus == Activity::replication && one_in(3)) {  // just after a response, which may have overtaken a sync
     slow_down_disks(victims);
     for (std::uint64_t left = up_to(3); left > 0; --left) invoke(leader_, Op::write, fresh_key());
-    return absences_.push_back({victims, crash(victims)});
+    return absences_.push_back(
+        fail(victims, profile_.has(Failure::power_failure) ? Failure::power_failure : Failure::kill));
   }
   script::Bulk bulk{.at = leader_,
                     .count = 1000,
@@ -109,6 +111,32 @@ void Generator::crash_during_rollover(const std::string& subject) {
   crash_at_file_operation({subject}, profile_.focus, [&] { add(bulk); }, /*is_rare=*/true);
 }
 
+void Generator::crash_during_recovery(const std::string& subject) {
+  const Names victims = one_in(2) ? joined({subject}, voters_) : Names{subject};
+  const Heal first = fail(victims, some_crash()).fault;
+  crash_at_file_operation(victims, Activity::restart, [&] { heal(first); });
+}
+
+// A node that cannot store its term or vote must not act on it. The restart shows what it has stored.
+void Generator::fail_disk_during_election(const std::string& subject) {
+  using enum nemesis::DiskCall;
+  const nemesis::DiskCall call = random_.one_of(std::array{write, write, fsync, rename});
+  const Heal error = inject(nemesis::IoError{.selector = {}, .call = call, .once = one_in(3)}, {subject});
+  const Names others = without(followers(), {subject});
+  if (target_.transfer && !others.empty()) {
+    transfer(leader_, others.front(), timeouts(100));
+  } else {
+    restart({leader_});
+  }
+  await_election({}, timeouts(300));
+  heal(error);
+  restart({subject});
+}
+
+Failure Generator::some_crash() {
+  return profile_.has(Failure::power_failure) && one_in(2) ? Failure::power_failure : Failure::kill;
+}
+
 void Generator::slow_down_disks(const Names& nodes) {
   if (profile_.degradations.empty()) return;
   lag_ = milliseconds(log_uniform(random_, 8, 64));
@@ -124,15 +152,22 @@ void Generator::disturb_installation(const std::string& subject) {
   force(missed, snapshot_install_activity);
   missed.timeout = profile_.pace.request_timeout(missed.timeout);
   add(missed);
-  absences_.pop_back();
   const bool is_idle = reports(target_, "last_log_index") && one_in(2);
   switch_load(!is_idle);
+  if (is_idle && one_in(2)) {  // A leader that restarts knows nothing of the subject's log.
+    restart({leader_});
+    await_leader();
+  }
+  absences_.pop_back();
   if (one_in(2)) slow_down_disks({subject});
   const script::Await installation{script::LogLine{subject, snapshot_install_activity, /*is_activity=*/true},
                                    5s + timeouts(300)};
   if (one_in(4)) {
     crash_at_file_operation({subject}, Activity::snapshot_transfer, [&] { heal(absence); });
   } else {
+    if (profile_.has(Failure::disk_error) && one_in(2))  // as the leader prepares what the subject lacks
+      degradations_.push_back(
+          inject(nemesis::IoError{.selector = {}, .call = nemesis::DiskCall::read, .once = true}, {leader_}));
     heal(absence);
     if (target_.activities.contains(snapshot_install_activity)) add(installation);
     const bool has_actions = std::ranges::count(supported_activities(capabilities_), Activity::action) > 0;
