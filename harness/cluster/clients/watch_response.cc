@@ -86,7 +86,11 @@ void hear_etcd(const json::value& line, Heard& heard) {
   }
   const json::value* events = field_of(*result, "events");
   if (events == nullptr || !events->is_array()) {
-    if (!heard.error.empty() || field_of(*result, "created") != nullptr) return;
+    if (!heard.error.empty()) return;
+    if (field_of(*result, "created") != nullptr) {  // an earlier notification on the stream was not for this watch
+      heard = {};
+      return;
+    }
     heard.changes.push_back(List{Value(etcd_number(*result, "/header/revision"))});  // a progress notification
     heard.whole = heard.changes.size();
     return;

@@ -70,6 +70,7 @@ TEST(WatchAnswer, OfEtcdKeepsProgressAndTellsWhatWasCompacted) {
     return watch_outcome(listens, answered(fmt::format("{{\"result\":{}}}\n", result)), WatchDialect::etcd);
   };
   EXPECT_EQ(text(heard(R"({"header":{"revision":"815"}})")), "[[815]]");
+  EXPECT_EQ(text(heard("{\"header\":{\"revision\":\"815\"}}}\n{\"result\":{\"created\":true}")), "[]");
   EXPECT_EQ(text(heard(R"({"events":[{"kv":{"key":"Mw==","mod_revision":"813","version":"2","value":"NQ=="}}]})")),
             R"([[813, "3", 5]])");
   EXPECT_EQ(heard(R"({"canceled":true,"compact_revision":"900"})").value, workloads::watch_for(899, 100).value);
