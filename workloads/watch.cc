@@ -36,7 +36,7 @@ using checker::Nil;
 using checker::Process;
 using checker::Value;
 
-constexpr std::int64_t short_while = 100, long_while = 1000, longest_while = 3000;  // milliseconds
+constexpr std::int64_t short_while = 100, long_while = 1000;  // milliseconds
 constexpr std::uint64_t long_one_in = 4, deletes_one_in = 5;
 constexpr int most_refusals = 10;  // until a stream begins anew
 
@@ -67,7 +67,7 @@ class WatchGenerator : public Generator {
     followed_[process] = static_cast<std::size_t>(idle - streams_.begin());
     const bool is_long = (catches_up ? ++idle->attempts % long_one_in : below(engine_, long_one_in)) == 0;
     if (is_long && !catches_up && below(engine_, long_one_in) == 0)
-      return with_options(watch_for(idle->at, longest_while));
+      return with_options(watch_for(idle->at, long_while * spec_.longest));
     return with_options(watch_for(idle->at, is_long ? long_while : short_while));
   }
 
@@ -127,7 +127,8 @@ class WatchGenerator : public Generator {
 
   Operation watch_elsewhere() {
     constexpr std::int64_t far = 1'000'000'000;
-    if (below(engine_, 3) == 0) return watch_for(newest_ + far, below(engine_, 2) == 0 ? long_while : longest_while);
+    if (below(engine_, 3) == 0)
+      return watch_for(newest_ + far, below(engine_, 2) == 0 ? long_while : long_while * spec_.longest);
     const std::int64_t from = below(engine_, 2) == 0 ? oldest_ : earlier_revision();
     if (!is_among(spec_.crowded)) return watch_for(from, short_while);
     return {"watch", "", Map{{"from", from}, {"for", 3 * short_while}, {"copies", 256}}};

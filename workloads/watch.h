@@ -23,6 +23,7 @@ struct WatchSpec {
   int keys_per_change = 3;
   int watchers = 3;
   int other_revisions = 0, progress = 0, crowded = 0, historic_reads = 0;  // percentages
+  int longest = 3;                                                         // seconds
   std::string read = "linearizable";
   bool operator==(const WatchSpec&) const = default;
 
@@ -34,6 +35,8 @@ struct WatchSpec {
                    &WatchSpec::keys_per_change);
     options.number({.name = "watchers", .help = "Number of concurrent watch streams", .most = 1000},
                    &WatchSpec::watchers);
+    options.number({.name = "longest", .help = "Seconds for which the longest watches stay open", .most = 60},
+                   &WatchSpec::longest);
     options.number({.name = "other-revisions",
                     .help = "Percentage of watches that begin at an old, a compacted or a future revision instead of "
                             "continuing a stream",

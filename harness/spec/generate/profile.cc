@@ -284,7 +284,9 @@ class ProfileChooser {
   void prefer_watchers() {
     workloads::WatchSpec watch{.watchers = 4 * settings_.nodes};
     if (!capabilities_.can(LoadNeed{watch}) || allows_stale_reads(target_, "linearizable")) return;
-    if (target_.client.kind != ClientKind::adapter) watch.other_revisions = one_in(4) ? 0 : 40;
+    // Some must stay open from before a node is cut off until it has installed a snapshot.
+    if (focuses_on({snapshot_transfer}) && !is_cheap(volume_of(target_, snapshot_install_activity))) watch.longest = 10;
+    if (target_.client.kind != ClientKind::adapter) watch.other_revisions = one_in(3) ? 0 : 40;
     if (target_.client.kind == ClientKind::etcd_v3) {  // few at a time, so that one bug does not hide the others
       watch.progress = one_in(3) ? 50 : 0;
       watch.crowded = one_in(3) ? 5 : 0;
