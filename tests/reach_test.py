@@ -33,7 +33,7 @@ class Benchmark(Project):
         (self.root / "bugs.toml").write_text(f"""
             systems.toy = {{target = "{self.root}/target.yaml", build = "true"}}
             bugs.toy-loss = {{release = "1", effect = "e", state = [], failure = "lost|changed", run = ["power"]}}
-            bugs.toy-other = {{release = "1", effect = "e", state = ["power-failure", "x"], failure = "^never"}}""")
+            bugs.toy-other = {{release = "1", effect = "e", state = ["power-failure", "x"], failure = "", never = ["."]}}""")
         table = subprocess.check_output(
             [sys.executable, Path(__file__).parent.parent / "tools/real_bugs.py", f"--ordeal={ORDEAL}", "--budget=20s",
              f"--catalogue={self.root}/bugs.toml", f"--directory={self.root}"], text=True)

@@ -28,6 +28,7 @@ class Bug:
     state: list[str]
     failure: str
     run: list[str] = dataclasses.field(default_factory=list)
+    never: list[str] = dataclasses.field(default_factory=list)
     target: str = ""
     missing_states: list[str] = dataclasses.field(default_factory=list)
     shown_after: float | None = None  # seconds
@@ -38,7 +39,7 @@ class Bug:
             return False
         files = [run / "plan.yaml", run / "ordeal.log", *run.glob("nodes/*/std*.log")]
         text = "\n".join(file.read_text(errors="replace") for file in files if file.exists())
-        return all(re.search(pattern, text) for pattern in self.run)
+        return all(re.search(one, text) for one in self.run) and not any(re.search(one, text) for one in self.never)
 
     def row(self) -> str:
         state = "lacks " + ", ".join(self.missing_states) if self.missing_states else "reached"
