@@ -126,7 +126,9 @@ Document read_document(const std::string& name, const fs::path& config_directory
   if (const std::string group = target_and_group(name, config_directory).second; !group.empty()) {
     taken(document.root, "group");
     document.root.entries.push_back(
-        {"group", {name}, {.kind = YamlNode::Kind::scalar, .place = {name}, .text = group, .quoted = true}});
+        {"group",
+         {name},
+         {.kind = YamlNode::Kind::scalar, .place = {name}, .text = group, .quoted = true, .items = {}, .entries = {}}});
     document.composed = true;
   }
   return document;

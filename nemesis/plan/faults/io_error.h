@@ -53,8 +53,9 @@ struct IoErrorSpec {
     settings.choice(
         {.name = "errors", .in_schedule = "error", .noun = "error", .example = "[EIO]", .help = "Errors to return"},
         &IoErrorSpec::errors, &IoError::error);
-    settings.same({.name = "once", .help = "Fail only the first such call, so that a retry succeeds"},
-                  &IoErrorSpec::once, &IoError::once);
+    settings.same(
+        {.name = "once", .help = "Fail only the first such call, so that a retry succeeds", .often_unsaid = true},
+        &IoErrorSpec::once, &IoError::once);
   }
 };
 
