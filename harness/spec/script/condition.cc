@@ -88,6 +88,26 @@ std::variant<Expression, Mistake> parse_words(const std::vector<std::string>& wo
   return expression;
 }
 
+std::variant<Condition, Mistake> parse_comparisons(const std::vector<std::string>& words, std::string_view text) {
+  for (auto at = words.begin(); at != words.end(); ++at) {
+    const auto* relation = std::ranges::find(relations, *at, &std::pair<std::string_view, Relation>::first);
+    if (relation == std::end(relations)) continue;
+    auto end = at + 1;
+    while (end != words.end() && (*end != "or" || (end - at) % 2 == 1)) ++end;  // an operand may have that name
+    auto left = parse_words({words.begin(), at});
+    if (auto* mistake = std::get_if<Mistake>(&left)) return std::move(*mistake);
+    auto right = parse_words({at + 1, end});
+    if (auto* mistake = std::get_if<Mistake>(&right)) return std::move(*mistake);
+    Condition condition{std::get<Expression>(left), relation->second, std::get<Expression>(right), std::string(text)};
+    if (end == words.end()) return condition;
+    auto alternative = parse_comparisons({end + 1, words.end()}, text);
+    if (auto* mistake = std::get_if<Mistake>(&alternative)) return std::move(*mistake);
+    condition.alternative.push_back(std::get<Condition>(std::move(alternative)));
+    return condition;
+  }
+  return Mistake{fmt::format("\"{}\" is not a comparison; use spaces around the operator, as in L.term > 3", text)};
+}
+
 std::string written(const Operand& operand) {
   switch (operand.kind) {
     case Kind::number:
@@ -183,6 +203,12 @@ void mention(const Expression& expression, Mentioned& mentioned) {
   }
 }
 
+void mention(const Condition& condition, Mentioned& mentioned) {
+  mention(condition.left, mentioned);
+  mention(condition.right, mentioned);
+  for (const Condition& alternative : condition.alternative) mention(alternative, mentioned);
+}
+
 }  // namespace
 
 bool is_name_letter(char c) {
@@ -194,21 +220,7 @@ std::variant<Expression, Mistake> parse_expression(std::string_view text) {
 }
 
 std::variant<Condition, Mistake> parse_condition(std::string_view text) {
-  const std::vector<std::string> words = tokens_of(text);
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    const auto* relation = std::ranges::find(relations, words[i], &std::pair<std::string_view, Relation>::first);
-    if (relation == std::end(relations)) continue;
-    const auto at = static_cast<std::ptrdiff_t>(i);
-    auto left = parse_words({words.begin(), words.begin() + at});
-    if (auto* mistake = std::get_if<Mistake>(&left)) return std::move(*mistake);
-    auto right = parse_words({words.begin() + at + 1, words.end()});
-    if (auto* mistake = std::get_if<Mistake>(&right)) return std::move(*mistake);
-    return Condition{.left = std::get<Expression>(std::move(left)),
-                     .relation = relation->second,
-                     .right = std::get<Expression>(std::move(right)),
-                     .text = std::string(text)};
-  }
-  return Mistake{fmt::format("\"{}\" is not a comparison; use spaces around the operator, as in L.term > 3", text)};
+  return parse_comparisons(tokens_of(text), text);
 }
 
 std::string to_string(const Expression& expression) {
@@ -224,17 +236,14 @@ Mentioned mentioned_in(const Expression& expression) {
 }
 
 Mentioned mentioned_in(const Condition& condition) {
-  Mentioned mentioned = mentioned_in(condition.left);
-  mention(condition.right, mentioned);
+  Mentioned mentioned;
+  mention(condition, mentioned);
   return mentioned;
 }
 
 Mentioned mentioned_in(const std::vector<Condition>& conditions) {
   Mentioned mentioned;
-  for (const Condition& condition : conditions) {
-    mention(condition.left, mentioned);
-    mention(condition.right, mentioned);
-  }
+  for (const Condition& condition : conditions) mention(condition, mentioned);
   return mentioned;
 }
 
@@ -278,7 +287,10 @@ Observation decide(const Condition& condition, const Bindings& known) {
     if (!judged.holds) judged.lacking = fmt::format("\"{}\" compares a value that is not a number", condition.text);
   }
   judged.value.reset();
-  return judged;
+  if (judged.holds != false || condition.alternative.empty()) return judged;
+  Observation alternative = decide(condition.alternative, known);
+  add_seen(alternative, judged.seen);
+  return alternative;
 }
 
 Observation decide(const std::vector<Condition>& conditions, const Bindings& known) {

@@ -5,6 +5,7 @@
 //   M.term >= term + 2                sums and differences; every operator needs blanks around it
 //   L.role == "follower"              a text in quotes
 //   F.metrics.raftd_elections_total   a node's metric, summed over its labels
+//   F.term > 3 or G.term > 3          either comparison
 //   M == F                            whether two names stand for the same node
 //
 // Nodes are n1, n2, ..., or names with a capital letter that an earlier step binds; notes begin with a small letter.
@@ -53,7 +54,8 @@ struct Condition {
   Expression left;
   Relation relation = Relation::equal;
   Expression right;
-  std::string text;  // as the user wrote it
+  std::string text;                      // as the user wrote it
+  std::vector<Condition> alternative{};  // what follows `or`, if anything
   bool operator==(const Condition&) const = default;
 };
 

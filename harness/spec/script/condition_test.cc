@@ -40,6 +40,9 @@ TEST(Condition, HoldsOrNotByWhatWasObserved) {
       {"L.metrics.elections == 4", true},
       {"M == H", true},
       {"M == L", false},
+      {"M == L or L.term + 1 == 4", true},
+      {"M == H or L.term == 4", true},
+      {"M == L or L.term == 4 or base < 7", false},
   };
   for (const auto& row : table) EXPECT_EQ(judged(row.text).holds, row.holds) << row.text;
 }
