@@ -268,8 +268,9 @@ Observation Executor::observe(const script::Progress& progress) {
 
 Observation Executor::observe(const script::LogLine& line) const {
   for (const std::filesystem::path& log : environment_.cluster.outputs(node(line.node))) {
-    if (LogTail(log, present_life(log)).wrote(line.is_activity ? target_.activities.at(line.text) : line.text))
-      return {.holds = true};
+    const auto forced = line.is_activity ? forced_at_.find({line.text, log}) : forced_at_.end();
+    LogTail tail(log, forced == forced_at_.end() ? present_life(log) : forced->second);
+    if (tail.wrote(line.is_activity ? target_.activities.at(line.text) : line.text)) return {.holds = true};
   }
   if (line.is_activity) return {.holds = false, .seen = fmt::format("{} has logged no {}", node(line.node), line.text)};
   return {.holds = false, .seen = "the line is not in the node's log"};

@@ -185,6 +185,8 @@ class Executor {
   std::map<std::string, std::shared_future<checker::Event>> requests_;  // sent and not yet received
   std::vector<std::shared_future<BulkCounts>> bulk_results_;
   std::stop_source stop_bulk_;
+  // By activity and log file: the file's size when the latest step that forces the activity began.
+  std::map<std::pair<std::string, std::filesystem::path>, std::uint64_t> forced_at_;
 
   nemesis::Nodes learners_;   // a step has added them, and no step has promoted them
   nemesis::Nodes doubtful_;   // their addition or removal is indeterminate

@@ -101,6 +101,11 @@ StepOutcome Executor::execute(const script::Receive& receive) {
 
 StepOutcome Executor::execute(script::Bulk bulk) {
   bulk.at = node(bulk.at);
+  for (const nemesis::Node& member :
+       bulk.forces.empty() ? std::vector<nemesis::Node>() : environment_.cluster.members()) {
+    for (const std::filesystem::path& log : environment_.cluster.outputs(member))
+      forced_at_[{bulk.forces, log}] = std::filesystem::exists(log) ? std::filesystem::file_size(log) : 0;
+  }
   const auto& result = bulk_results_.emplace_back(clients_.send_bulk(bulk, stop_bulk_.get_token()));
   const auto has_ended = [&] { return Observation{.holds = result.wait_for(0s) == std::future_status::ready}; };
   if (!bulk.waits || poll(Duration::max(), has_ended).holds != true) return passed("started");

@@ -77,9 +77,9 @@ void describe_awaited_state(Keys& keys, Alternatives& forms, Await& await) {
   auto [line, is_line] = awaited_or_new<LogLine>(await);
   const bool names_text = forms.add("line", is_line && !line.is_activity, line.text, a_string(),
                                     "Wait until a node has logged this text since its last start");
-  line.is_activity =
-      forms.add("activity", line.is_activity, line.text, a_string(),
-                "Like `line`, for one of the target's [`activities`](target.md#activities); a timeout is inconclusive");
+  line.is_activity = forms.add("activity", line.is_activity, line.text, a_string(),
+                               "Like `line`, for one of the target's [`activities`](target.md#activities), since the "
+                               "last `bulk` that forced it; a timeout is inconclusive");
   is_line = names_text || line.is_activity;
   keys.add("in", line.node, a_string(), "Node whose log to search", {.applies = is_line, .needed = true});
   if (is_line) await.what = line;
