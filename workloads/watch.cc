@@ -9,8 +9,9 @@
 //   watch {"from": 812, "for": 100}  -> [[813, "1", 16, 9], [814, "0", 17, 12]]
 //
 // A node need not keep all changes. It answers "compacted" if it no longer has those that are asked for, but other
-// nodes may have them. After several such answers in a row the stream begins anew at the newest revision that is known.
-// So does a stream that cannot get past a backlog of large values which a script has written to other keys.
+// nodes may have them. After several such answers in a row the stream continues at the oldest revision that the last of
+// them offers, or else at the newest revision that is known. The latter also applies to a stream that cannot get past a
+// backlog of large values which a script has written to other keys.
 //
 // A server serves a watch that is behind, or ahead, by other code than one that is up to date. So some watches may
 // leave the streams, and begin a little earlier, at the oldest revision that was not compacted, or far in the future.
@@ -37,8 +38,8 @@ using checker::Process;
 using checker::Value;
 
 constexpr std::int64_t short_while = 100, long_while = 1000;  // milliseconds
-constexpr std::uint64_t long_one_in = 4, deletes_one_in = 5;
-constexpr int most_refusals = 10;  // until a stream begins anew
+constexpr std::uint64_t long_one_in = 4, deletes_one_in = 3;
+constexpr int most_refusals = 10, most_offers = 2;  // until a stream skips revisions
 
 // The revision of the last change in `reported`, or `nothing` if there is none.
 std::int64_t last_revision(const Value& reported, std::int64_t nothing) {
@@ -97,6 +98,8 @@ class WatchGenerator : public Generator {
     if (completion.type == EventType::ok) {
       stream.at = last_revision(completion.value, stream.at);
       stream.refusals = 0;
+    } else if (completion.error == "compacted" && oldest_ > stream.at && stream.refusals >= most_offers) {
+      stream = {.at = oldest_};
     } else if (completion.error == watch_backlog ||
                (completion.error == "compacted" && ++stream.refusals >= most_refusals)) {
       stream = {.at = std::max(stream.at, newest_)};

@@ -112,6 +112,11 @@ TEST(WatchWorkload, FollowsAStreamWhereItWasLeftAndGivesUpWhatIsGoneEverywhere) 
   generator->returned({.type = EventType::ok, .f = "change", .value = 95});
   ASSERT_EQ(generator->final_reads().at(1).f, "read");
   EXPECT_EQ(generator->final_reads().front().value, Value(Map{{"from", 90}, {"until", 95}}));
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_EQ(from_of(next_watch()), 90);
+    returned(EventType::fail, Map{{"from", 93}}, "compacted");
+  }
+  EXPECT_EQ(from_of(next_watch()), 93);
 }
 
 TEST(WatchWorkload, CatchesUpWithEveryStreamUnlessTheStoreDeliversNothing) {
