@@ -88,19 +88,25 @@ class ProfileChooser {
   Profile choose_for_storage() && {
     profile_.tests_storage = true;
     const bool installs = focuses_on({snapshot_transfer});
-    settings_.nodes =
-        std::clamp(installs || focuses_on({election}) || !one_in(3) ? 3 : 1, target_.nodes.least, target_.nodes.most);
+    settings_.nodes = std::clamp(installs || focuses_on({election}) || !one_in(focuses_on({action}) ? 2 : 3) ? 3 : 1,
+                                 target_.nodes.least, target_.nodes.most);
     profile_.failures = {Failure::kill};
-    if (installs && one_in(4)) include(profile_.failures, Failure::disk_error, 1, {nemesis::IoErrorSpec{}});
+    if (installs && one_in(3)) include(profile_.failures, Failure::disk_error, 1, {nemesis::IoErrorSpec{}});
     if (!one_in(4)) include(profile_.failures, Failure::power_failure, 1, {nemesis::PowerFailureSpec{}});
     include(profile_.degradations, Degradation::slow_disk, 1, {nemesis::SlowDiskSpec{}});
     profile_.has_disk_faults = capabilities_.can({nemesis::PowerFailureSpec{}});
     choose_features(/*keeps_defaults=*/false);
+    for (const auto& [knob, choice] :
+         draw_knobs(target_.knobs, random_)) {  // Unusual settings make rare work frequent.
+      if (settings_.knobs[knob] == "usual") settings_.knobs[knob] = choice;
+    }
+    // An action that is repeated has little left to do, so a crash meets each of its phases.
+    if (focuses_on({action}) && !one_in(4)) profile_.action = random_.below(target_.actions.size());
     settings_.knobs.erase("snapshots");
     if (focuses_on({snapshot_save, snapshot_transfer})) set_knob_if_defined("snapshots", "often");
     if (focuses_on({snapshot_save})) set_knob_if_defined("snapshots", "always");
     choose_timing(/*is_slow=*/false);
-    choose_load();
+    choose_load(/*draws_workload=*/!focuses_on({action}));  // The load of those runs is mostly paused.
     if (focuses_on({action, snapshot_transfer}) && (installs ? !one_in(4) : one_in(2))) prefer_watchers();
     const Volume volume = volume_of(target_, installs ? snapshot_install_activity : log_rollover_activity);
     profile_.rolls_log_over = focuses_on({replication}) && volume.writes > 0 && one_in(is_cheap(volume) ? 2 : 6);
@@ -269,11 +275,11 @@ class ProfileChooser {
       *bound = std::max(*bound, target_.elects_within) + profile_.transfer_time;
   }
 
-  void choose_load() {
+  void choose_load(bool draws_workload = true) {
     settings_.clients = std::max(4, cluster_size(target_, settings_.nodes) * random_.between(1, 2));
     settings_.rate = profile_.pace.limit_rate(static_cast<double>(log_uniform(random_, 16, one_in(8) ? 512 : 64)));
     settings_.timeout = {profile_.pace.request_timeout(200ms), profile_.pace.request_timeout(1s)};
-    settings_.any_workload = true;
+    settings_.any_workload = draws_workload || !capabilities_.can(LoadNeed{settings_.workload});
     draw_open_choices(settings_, capabilities_);
     if (scale_.value_bytes > 0 && one_in(2))
       settings_.value_bytes = log_uniform(random_, 16, max_load_value_bytes(target_));

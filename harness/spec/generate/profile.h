@@ -8,6 +8,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -87,6 +88,7 @@ struct Profile {
   bool is_storm = false;                   // storms replace the grammar
   bool tests_storage = false;              // likewise
   bool rolls_log_over = false;             // in each round of a storage test
+  std::optional<std::uint64_t> action;     // the position of the only action that the script uses
   bool is_swept = false;                   // the sweep adds all interruptions
   Scale scale;
   std::vector<Failure> failures;  // never empty; the more frequent ones are repeated

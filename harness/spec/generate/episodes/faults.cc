@@ -39,6 +39,17 @@ Generator::Absence Generator::fail(const Names& nodes, Failure failure) {
   return {nodes, cut(nodes, others)};
 }
 
+// An open connection outlasts a short partition, and then delivers the entries that were to be missed.
+Heal Generator::reset_connections(const Names& nodes) {
+  const Names others = without(with_non_voters(voters_), nodes);
+  if (nodes.empty() || others.empty() || !capabilities_.can({nemesis::PacketsSpec{}})) return {};
+  nemesis::Packets reset{.kind = nemesis::PacketKind::reset};
+  reset.settings.period = 1ms;
+  const Heal fault = inject(reset, script::Links{nodes, others, /*both_ways=*/true});
+  wait(timeouts(25), timeouts(35));  // until a heartbeat has used each connection
+  return fault;
+}
+
 void Generator::take_out(const Names& nodes) {
   const Failure failure = random_.one_of(profile_.failures);
   const bool is_partial = failure == Failure::disk_error || failure == Failure::one_way_partition;
@@ -140,6 +151,11 @@ void Generator::corrupt_bare_majority() {
                           capabilities_.can({nemesis::CorruptFileSpec{.kinds = {nemesis::CorruptKind::wipe}}});
   if (!is_offered || !profile_.has_disk_faults || largest_minority() == 0 || one_in(3)) return;
   if (is_mostly_idle()) switch_load(false);
+  if (profile_.tests_storage && capabilities_.can({nemesis::StopSpec{}}) && !one_in(3)) {
+    heal(fail(voters_, Failure::stop).fault);  // Some files are written only at a shutdown.
+    await_leader();
+    commit();
+  }
   const auto [behind, loyal] = split(shuffled(followers()), largest_minority());
   const auto [survivor, others] = split(joined(loyal, {leader_}), 1);
   const Heal partition = fail(behind, Failure::partition).fault;
@@ -153,6 +169,16 @@ void Generator::corrupt_bare_majority() {
   invoke(await_election(others, 500ms + timeouts(400)), Op::write);
   heal(crash);
   await_leader();
+  if (profile_.tests_storage) stay_idle();
+}
+
+// Periodic tasks, such as garbage collection, act on what a node has recovered only after some time.
+void Generator::stay_idle() {
+  switch_load(false);
+  wait(timeouts(800), timeouts(1000));
+  switch_load(true);
+  await_leader();
+  commit();
 }
 
 }  // namespace ordeal::harness::generate

@@ -120,10 +120,12 @@ class Generator : Builder {
   void change_few_keys();
   void crash_at_file_operation(const Names& victims, Activity activity, const std::function<void()>& start,
                                bool is_rare = false);
+  void act_after_rename(const std::string& subject, Activity activity, const std::function<void()>& start);
   void crash_during_writes(const std::string& subject);
   void crash_during_rollover(const std::string& subject);
   void crash_during_recovery(const std::string& subject);
   void fail_disk_during_election(const std::string& subject);
+  void start_election_without(const std::string& subject, bool prefers_transfer);
   Failure some_crash();
   void slow_down_disks(const Names& nodes);
   void disturb_installation(const std::string& subject);
@@ -131,7 +133,8 @@ class Generator : Builder {
   // Faults (faults.cc)
 
   Absence fail(const Names& nodes, Failure failure);  // in one step
-  void take_out(const Names& nodes);                  // with a failure that certainly stops replication
+  Heal reset_connections(const Names& nodes);
+  void take_out(const Names& nodes);  // with a failure that certainly stops replication
   Heal crash(const Names& nodes);
   void restart(const Names& nodes) { heal(crash(nodes)); }
   void degrade(const std::string& subject);
@@ -140,6 +143,7 @@ class Generator : Builder {
   void fail_other_role();
   void heal_everything();
   void corrupt_bare_majority();
+  void stay_idle();
 
   // Oracles (oracles.cc)
 

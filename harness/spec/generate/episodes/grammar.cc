@@ -52,10 +52,13 @@ void Generator::prepare(Activity activity) {
 void Generator::fall_behind(Activity recovery) {
   Names behind = split(shuffled(followers()), one_in(2) ? largest_minority() : 1).first;
   if (!learners_.empty() && !one_in(4)) behind = learners_;
+  const bool needs_snapshot = recovery == Activity::snapshot_transfer;
+  const bool resets = needs_snapshot && !profile_.is_swept && profile_.scale.batch_bytes == 0 && one_in(2);
+  const Heal reset = resets ? reset_connections(behind) : Heal();
   take_out(behind);
+  heal(reset);
   await_leader();
   maybe_change_members_during_absence();
-  const bool needs_snapshot = recovery == Activity::snapshot_transfer;
   const std::uint64_t written = write_batch(needs_snapshot ? log_uniform(random_, 64, 128) : 1);
   if (needs_snapshot) wait(profile_.transfer_time / 16, profile_.transfer_time / 8);  // until the log is compacted
   absences_.back().recovery = recovery;
@@ -214,8 +217,8 @@ void Generator::elect() {
 }
 
 Heal Generator::some_action(const std::string& node) {
-  const auto& [action, declared] =
-      *std::next(target_.actions.begin(), static_cast<std::ptrdiff_t>(random_.below(target_.actions.size())));
+  const std::uint64_t position = profile_.action ? *profile_.action : random_.below(target_.actions.size());
+  const auto& [action, declared] = *std::next(target_.actions.begin(), static_cast<std::ptrdiff_t>(position));
   return add_named('f', {.fault = nemesis::NamedAction{{}, action},
                          .nodes = declared.role.empty() ? Names{node} : Names(),
                          .seed = declared.points ? random_.next_seed() : 0});
