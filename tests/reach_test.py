@@ -24,7 +24,9 @@ class Snapshots(Project):
     def test_an_earlier_snapshot_is_no_evidence_of_the_next(self):
         (self.root / "target.yaml").write_text(
             "extends: raftd\nextra-args: [--snapshot-entries=20, --log-tail=400]\nknobs: ~\n")
-        self.simulate(2, self.scenario(*SNAPSHOT, SNAPSHOT[2], SNAPSHOT[4], nodes=3), says="logged no snapshot-install")
+        caught_up = {"await": {"that": "F.applied_index == L.commit_index"}}
+        self.simulate(2, self.scenario(*SNAPSHOT, caught_up, SNAPSHOT[2], SNAPSHOT[4], nodes=3),
+                      says="logged no snapshot-install")
 
     def test_storage_scenarios_fail_only_a_server_that_does_not_sync(self):
         for trait, code in (None, 0), ("forgets", 1):
