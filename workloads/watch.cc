@@ -110,7 +110,8 @@ class WatchGenerator : public Generator {
   std::vector<Operation> final_reads() const override {
     std::vector<Operation> reads;
     for (const Stream& stream : streams_) {
-      if (stream.at < newest_) reads.push_back(watch_until(stream.at, newest_));
+      const std::int64_t from = std::max(stream.at, oldest_);
+      if (from < newest_) reads.push_back(watch_until(from, newest_));
     }
     for (int key = 0; key < spec_.keys; ++key) reads.push_back({"read", std::to_string(key), Nil{}});
     return reads;

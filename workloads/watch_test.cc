@@ -117,6 +117,8 @@ TEST(WatchWorkload, FollowsAStreamWhereItWasLeftAndGivesUpWhatIsGoneEverywhere) 
     returned(EventType::fail, Map{{"from", 93}}, "compacted");
   }
   EXPECT_EQ(from_of(next_watch()), 93);
+  returned(EventType::fail, Map{{"from", 94}}, "compacted");
+  EXPECT_EQ(from_of(generator->final_reads().front()), 94);
 }
 
 TEST(WatchWorkload, CatchesUpWithEveryStreamUnlessTheStoreDeliversNothing) {

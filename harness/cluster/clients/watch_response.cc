@@ -132,12 +132,15 @@ std::chrono::nanoseconds listening_of(const Operation& watch, std::chrono::nanos
 bool is_enough(const Operation& watch, const std::string& heard, WatchDialect dialect) {
   const std::int64_t until = watch.value.field_or<std::int64_t>("until");
   // One line may be longer than the limit. It must arrive whole, and is parsed only once.
-  if (heard.size() < (until == 0 ? very_much : 2) || heard.back() != '\n') return false;
+  if (heard.size() < 2 || heard.back() != '\n') return false;
   const std::size_t end = heard.size() - 1;
   const std::size_t before = heard.rfind('\n', end - 1);
   const std::size_t begin = before == std::string::npos ? 0 : before + 1;
-  return heard_in(std::string_view(heard).substr(begin, end + 1 - begin), dialect).revision >=
-         std::max<std::int64_t>(until, 1);
+  const std::string_view line = std::string_view(heard).substr(begin);
+  // etcd leaves the stream open after it has canceled the watch.
+  if (line.find("\"compact_revision\"") != std::string_view::npos && heard_in(line, dialect).compacted > 0) return true;
+  return (until > 0 || heard.size() >= very_much) &&
+         heard_in(line, dialect).revision >= std::max<std::int64_t>(until, 1);
 }
 
 // A watch changes nothing, so one without an answer has failed for certain, as if it had never been sent.

@@ -86,6 +86,8 @@ TEST(WatchAnswer, ReadsTheStreamOfEtcd) {
   EXPECT_EQ(text(watch_outcome(listens, answered(stream), WatchDialect::etcd)),
             R"([[813, "3", 5, nil], [814, "3", nil, 5]])");
   EXPECT_TRUE(is_enough(waits, stream, WatchDialect::etcd));
+  EXPECT_FALSE(is_enough(listens, stream, WatchDialect::etcd));
+  EXPECT_TRUE(is_enough(listens, stream + R"({"result":{"compact_revision":"900"}})" + "\n", WatchDialect::etcd));
   EXPECT_EQ(text(watch_outcome(listens,
                                answered(R"({"result":{"canceled":true,"compact_revision":"900"}})"
                                         "\n"),
