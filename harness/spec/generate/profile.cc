@@ -114,7 +114,7 @@ class ProfileChooser {
                             : !installs && !profile_.rolls_log_over ? 16
                             : is_cheap(volume)                      ? 4
                                                                     : 2;
-    if (installs && is_cheap(volume) && one_in(2)) set_knob_if_defined("snapshots", "always");
+    if (installs && is_cheap(volume) && !one_in(3)) set_knob_if_defined("snapshots", "always");
     scale_.episodes = static_cast<std::uint64_t>(std::ceil(episodes / profile_.pace.slowdown));
     return std::move(profile_);
   }
@@ -295,7 +295,7 @@ class ProfileChooser {
     if (target_.client.kind != ClientKind::adapter) watch.other_revisions = one_in(3) ? 0 : 40;
     if (target_.client.kind == ClientKind::etcd_v3) {  // few at a time, so that one bug does not hide the others
       watch.progress = one_in(3) ? 50 : 0;
-      watch.crowded = one_in(3) ? 5 : 0;
+      watch.crowded = one_in(3) ? 25 : 0;
       watch.historic_reads = one_in(4) ? 10 : 0;
     }
     for (const std::string& check : workloads::own_checks_of(settings_.workload)) std::erase(settings_.checks, check);

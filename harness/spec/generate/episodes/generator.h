@@ -117,6 +117,7 @@ class Generator : Builder {
   // Storage (storage.cc)
 
   void storage_round();
+  bool has_watchers() const { return std::holds_alternative<workloads::WatchSpec>(profile_.settings.workload); }
   void change_few_keys();
   void crash_at_file_operation(const Names& victims, Activity activity, const std::function<void()>& start,
                                bool is_rare = false);

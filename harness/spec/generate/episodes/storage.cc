@@ -29,13 +29,12 @@ void Generator::storage_round() {
       random_.one_of(profile_.focus == Activity::snapshot_transfer ? followers() : voters_);
   if (profile_.focus == Activity::snapshot_transfer) return disturb_installation(subject);
   // New writes hide a revision that has gone back, but only the load has watchers.
-  const bool has_watchers = std::holds_alternative<workloads::WatchSpec>(profile_.settings.workload);
   if (profile_.focus == Activity::action) {
-    switch_load(one_in(has_watchers ? 2 : 6));
+    switch_load(one_in(has_watchers() ? 2 : 6));
   } else if (one_in(3)) {
     switch_load(one_in(2));
   }
-  if (!has_watchers || one_in(2)) change_few_keys();
+  if (!has_watchers() || one_in(2)) change_few_keys();
   add(script::CompareState{voters_, /*is_baseline=*/true});
   if (profile_.focus == Activity::action) {
     crash_at_file_operation({subject}, Activity::action, [&] { degradations_.push_back(some_action(subject)); });
@@ -51,7 +50,7 @@ void Generator::storage_round() {
   heal_everything();
   await_leader();
   add(script::CompareState{voters_});
-  if (!has_watchers || load_is_on_) return;
+  if (!has_watchers() || load_is_on_) return;
   switch_load(true);
   wait(100ms, 300ms);
 }
@@ -177,6 +176,7 @@ void Generator::slow_down_disks(const Names& nodes) {
 
 // A snapshot replaces the state under everything that uses it: watchers, reads and the node's own maintenance.
 void Generator::disturb_installation(const std::string& subject) {
+  if (has_watchers()) wait(400ms, 800ms);  // until some have received changes
   const bool acts = std::ranges::count(supported_activities(capabilities_), Activity::action) > 0 && one_in(2);
   const bool is_killed = !acts && one_in(3);
   const Heal reset = is_killed ? Heal() : reset_connections({subject});
