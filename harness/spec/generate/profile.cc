@@ -107,6 +107,7 @@ class ProfileChooser {
     if (focuses_on({snapshot_save})) set_knob_if_defined("snapshots", "always");
     choose_timing(/*is_slow=*/false);
     choose_load(/*draws_workload=*/!focuses_on({action}));  // The load of those runs is mostly paused.
+    settings_.rate = std::max(settings_.rate, profile_.pace.limit_rate(64));
     if (focuses_on({action, snapshot_transfer}) && (installs ? !one_in(4) : one_in(2))) prefer_watchers();
     const Volume volume = volume_of(target_, installs ? snapshot_install_activity : log_rollover_activity);
     profile_.rolls_log_over = focuses_on({replication}) && volume.writes > 0 && one_in(is_cheap(volume) ? 2 : 6);

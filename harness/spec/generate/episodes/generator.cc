@@ -38,6 +38,7 @@ std::vector<script::Step> Generator::generate() && {
     receive_oldest(earlier_requests);
   }
   switch_load(true);
+  if (profile_.tests_storage) wait(400ms, 600ms);  // So far, the load may have met only stopped nodes.
   if (profile_.theme == nullptr || target_.transfer) require_every_voter_leads();
   for (const std::string& learner : Names(learners_))
     complete(Change::remove, learner);  // it may reject the final reads
