@@ -192,6 +192,7 @@ void Generator::disturb_installation(const std::string& subject) {
   switch_load(!is_idle);
   if (is_idle ? !one_in(4) : one_in(4)) {  // A new leader knows nothing of the subject's log.
     start_election_without(subject, /*prefers_transfer=*/one_in(2));
+    wait(timeouts(50), timeouts(150));  // until it has committed an entry, and perhaps compacted its log
     await_leader();
   }
   absences_.pop_back();
