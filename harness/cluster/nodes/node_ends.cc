@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <cassert>
 #include <tuple>
 #include <utility>
@@ -21,6 +23,7 @@
 #include "harness/cluster/probes/resource_usage.h"
 #include "harness/record/events/crash_report.h"
 #include "harness/record/events/reason_for_end.h"
+#include "harness/record/logs/log_tail.h"
 #include "harness/text/json_field.h"
 #include "nemesis/inject/process/program_seen.h"
 #include "os/process.h"
@@ -155,6 +158,26 @@ void NodeProcesses::permit_exit(const nemesis::Node& name, std::string_view why)
     if (!lives || std::exchange(node.may_end, true)) return;
   }
   node.log.mark(fmt::format("from {:.3f} s on {}{}{}", in_seconds(clock_()), node.name(), may_end_mark, why));
+  if (!target_.halt_messages.empty()) asio::co_spawn(monitor_->loop, kill_when_halted(node), asio::detached);
+}
+
+// A node that waits for its operator is as correct as one that exits, and all checks know how to treat an exit.
+asio::awaitable<void> NodeProcesses::kill_when_halted(Node& node) {
+  asio::steady_timer timer(monitor_->loop);
+  std::map<std::pair<std::filesystem::path, std::string>, LogTail> tails;
+  while (true) {
+    timer.expires_after(milliseconds(20));
+    co_await timer.async_wait(asio::use_awaitable);
+    if (const std::lock_guard lock(mutex_); !node.may_end || !(node.running || node.starting)) co_return;
+    for (const std::filesystem::path& log : outputs(node.name())) {
+      for (const std::string& message : target_.halt_messages) {
+        if (!tails.contains({log, message})) tails.try_emplace({log, message}, log, present_life(log));
+        if (!tails.at({log, message}).wrote(message)) continue;
+        node.log.mark(fmt::format("killing {}, which has logged one of its halt-messages", node.name()));
+        co_return signal_all_of(node, SIGKILL);
+      }
+    }
+  }
 }
 
 void NodeProcesses::expect_removal(const nemesis::Node& name) {

@@ -76,6 +76,21 @@ TEST(NodeEnds, AnAbortIsExpectedOnlyInResponseToADiskError) {
   }
 }
 
+TEST(NodeEnds, ANodeThatHaltsAfterADiskErrorIsKilled) {
+  Target target = fake_target();
+  target.halt_messages = {"unused", "halted"};
+  FakeCluster cluster(loopback_nodes(3), target);
+  cluster.start();
+  cluster.tell("n1", "/say/halted");  // without a disk error
+  cluster.processes->permit_exit("n2", disk_error_injected);
+  cluster.tell("n2", "/say/continuing");
+  cluster.processes->permit_exit("n3", disk_error_injected);
+  cluster.tell("n3", "/say/halted");
+  EXPECT_EQ(cluster.processes->await_exit("n3", long_enough), "signal 9");
+  ASSERT_THAT(cluster.processes->exits(), SizeIs(1));
+  EXPECT_TRUE(cluster.processes->exits().at(0).expected);
+}
+
 TEST(NodeEnds, AnAnnouncementDoesNotOutliveTheLifeItWasMadeFor) {
   FakeCluster cluster(loopback_nodes(1));
   cluster.start();

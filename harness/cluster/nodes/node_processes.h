@@ -206,6 +206,7 @@ class NodeProcesses : public nemesis::Cluster {
   };
   std::optional<ExpectedCrash> expected_crash(const Node& node) const;
   boost::asio::awaitable<void> watch_for_survival(Node& node);
+  boost::asio::awaitable<void> kill_when_halted(Node& node);
   bool panicked_while_stopping(const Node& node, int code) const;
   void tell_end(Node& node, const NodeExit& exit);
   pid_t life_of(const Node& node) const;

@@ -232,6 +232,10 @@ void describe_disk(Keys& keys, Target& target) {
   keys.add("corruption-messages", target.refusals, a_list(a_string(), example_of_alarms, Items::any_number),
            "Strings that a node may log after one of its files was corrupted, even if they match `log-alarms`",
            {.former = "refusals"});
+  keys.add(
+      "halt-messages", target.halt_messages, a_list(a_string(), "[storage is disabled]", Items::any_number),
+      "Strings with which a node stops serving after an injected disk error or corruption, without exiting; ordeal "
+      "then kills it, which counts as its own exit");
 }
 
 void describe_upgrade(Keys& keys, Target& target) {

@@ -205,6 +205,7 @@ struct Target {
   std::vector<nemesis::CorruptibleFiles> corruptible;  // what corrupt-file may damage
   // The target assumes that syncing any file makes names safe (nemesis/inject/disk/undo_log.h).
   bool journaled_names = false;
+  std::vector<std::string> halt_messages{};
   std::vector<std::string> ignored_outside{};  // patterns for files outside ${data} that need no disk faults
   bool private_home = false;  // the nodes' changes to the home and temporary directories last for one run
   // Texts that a node may write once one of its files was damaged, even if they are alarms.

@@ -14,3 +14,4 @@ log-alarms: ["panic:", "fatal error"]
 disk:
   corruptible: [{files: "wal/*.wal", kinds: [bit-flip, truncate], skip-tail: 64KiB}, {files: db, kinds: [truncate]}]
   corruption-messages: ["bad crc"]
+  halt-messages: [storage is disabled]
