@@ -214,9 +214,18 @@ void UndoLog::add_durable(File& file, std::uint64_t offset, std::uint64_t length
   file.in_place += range;
 }
 
+// The journal holds names and lengths. A file that was written again after its truncation keeps its old state instead,
+// because ext4 and XFS flush such a file when it is closed, and so rarely leave it empty.
+void UndoLog::commit_journal(Mark mark) {
+  names_.all_synced(mark);
+  for (auto& [inode, file] : files_) {
+    if (file.writes.has_only_resizes()) file.writes.synced(mark, file.in_place);
+  }
+}
+
 // Must be called before `synced` is stored in the file. A write through a mapping may have allocated blocks unseen.
 void UndoLog::journal_synced(File& file, Mark mark, Sync sync) {
-  if (journaled_ && (sync == Sync::all || file.moved > 0 || file.is_mapped)) names_.all_synced(mark);
+  if (journaled_ && (sync == Sync::all || file.moved > 0 || file.is_mapped)) commit_journal(mark);
   if (file.moved <= mark) file.moved = 0;
 }
 
@@ -224,7 +233,7 @@ void UndoLog::synced(const Inode& inode, Mark mark, Sync sync) {
   const auto found = files_.find(inode);
   if (found == files_.end()) {
     // The sync may write the journal, since it is unknown what the kernel still has to write of this file.
-    if (journaled_) names_.all_synced(mark);
+    if (journaled_) commit_journal(mark);
     return;
   }
   File& file = found->second;
@@ -235,17 +244,17 @@ void UndoLog::synced(const Inode& inode, Mark mark, Sync sync) {
 }
 
 void UndoLog::names_synced(const Inode& folder, Mark mark) {
-  if (journaled_) names_.all_synced(mark);
+  if (journaled_) commit_journal(mark);
   names_.synced(folder, mark);
 }
 
 void UndoLog::before_move_out(const fs::path& from, const fs::path& to) {
-  if (journaled_) names_.all_synced(next_);
+  if (journaled_) commit_journal(next_);
   names_.before_move_out(next_++, from, to);
 }
 
 void UndoLog::before_outside_sync(const Inode& inode, bool is_directory) {
-  if (journaled_) names_.all_synced(next_);
+  if (journaled_) commit_journal(next_);
   if (is_directory) names_.outside_directory_synced(inode);
 }
 

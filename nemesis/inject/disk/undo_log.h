@@ -4,7 +4,7 @@
 // The simulated disk is the strictest that POSIX allows. A file's bytes and length are safe once the file was synced
 // after they were written, or if they were written through O_DSYNC (unsynced_writes.h). A name that was created,
 // changed or removed is safe once its *folder* was synced; syncing the file itself is not enough. With `journaled`,
-// syncing any file makes all names safe that were changed before, as on ext4 and XFS, which keep the changes of all
+// syncing any file makes all earlier names and truncations safe, as on ext4 and XFS, which keep the changes of all
 // files in one journal. That holds only for a sync that needs the journal: fdatasync after overwriting bytes in place
 // writes only these bytes. See unsynced_names.h for the changes that become safe together.
 //
@@ -124,6 +124,7 @@ class UndoLog {
 
   void add(File& file, std::uint64_t offset, std::uint64_t length, bool punches);
   void add_durable(File& file, std::uint64_t offset, std::uint64_t length, Sync sync);
+  void commit_journal(Mark mark);
   void journal_synced(File& file, Mark mark, Sync sync);
   void make_room();
   void take_back_moved_in(Draw* tear, Clock::time_point failed, Losses& losses);

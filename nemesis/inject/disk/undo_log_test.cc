@@ -340,11 +340,16 @@ TEST(JournaledNames, AreSafeAsSoonAsASyncNeededTheJournalAfterThem) {
     fs::create_directory(data / "member");
     log.before_create(data / "member" / "wal");
     std::ofstream(data / "member" / "wal") << "entry";
+    std::ofstream(data / "cut") << "kept, removed";
+    log.track(inode_of(data / "cut"), open((data / "cut").c_str(), O_RDWR | O_CLOEXEC));
+    log.before_resize(inode_of(data / "cut"), 4);
+    fs::resize_file(data / "cut", 4);
     one.write_and_sync(log, db);
     log.before_create(data / "late");
     std::ofstream(data / "late") << "lost";
     log.lose(false, 0);
     EXPECT_EQ(fs::exists(data / "member" / "wal"), one.safe);
+    EXPECT_EQ(fs::file_size(data / "cut") == 4, one.safe);
     EXPECT_FALSE(fs::exists(data / "late"));
   }
 }

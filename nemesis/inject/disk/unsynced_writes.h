@@ -12,6 +12,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <boost/icl/interval_set.hpp>
 #include <chrono>
 #include <cstddef>
@@ -38,6 +39,7 @@ class UnsyncedWrites {
   };
 
   bool empty() const { return writes_.empty(); }
+  bool has_only_resizes() const { return std::ranges::all_of(writes_, &Write::resizes); }
   std::size_t count() const { return writes_.size(); }
   void add(Write write) { writes_.push_back(std::move(write)); }
   void add_durable(Mark reported, std::uint64_t offset, std::uint64_t length, bool lengthens);
