@@ -73,6 +73,7 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
     // Stopping is the right response to a failed write, and abort() is how C and C++ programs panic. There is no time
     // limit, because a crash handler or a core dump can take seconds.
     exit.expected |= WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGABRT && node.may_abort;
+    if (node.has_halted && exit.expected) exit.status = "halted";  // The signal was not the node's doing.
   }
   if (exit.expected && WIFEXITED(wait_status) && panicked_while_stopping(node, WEXITSTATUS(wait_status)))
     exit.expected = false;
@@ -174,6 +175,9 @@ asio::awaitable<void> NodeProcesses::kill_when_halted(Node& node) {
         if (!tails.contains({log, message})) tails.try_emplace({log, message}, log, present_life(log));
         if (!tails.at({log, message}).wrote(message)) continue;
         node.log.mark(fmt::format("killing {}, which has logged one of its halt-messages", node.name()));
+        std::unique_lock lock(mutex_);
+        node.has_halted = true;
+        lock.unlock();
         co_return signal_all_of(node, SIGKILL);
       }
     }

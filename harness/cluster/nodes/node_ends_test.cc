@@ -86,7 +86,7 @@ TEST(NodeEnds, ANodeThatHaltsAfterADiskErrorIsKilled) {
   cluster.tell("n2", "/say/continuing");
   cluster.processes->permit_exit("n3", disk_error_injected);
   cluster.tell("n3", "/say/halted");
-  EXPECT_EQ(cluster.processes->await_exit("n3", long_enough), "signal 9");
+  EXPECT_EQ(cluster.processes->await_exit("n3", long_enough), "halted");
   ASSERT_THAT(cluster.processes->exits(), SizeIs(1));
   EXPECT_TRUE(cluster.processes->exits().at(0).expected);
 }

@@ -62,6 +62,7 @@ struct NodeProcesses::Node {
   NodeLog::Position before_stop{};                      // the end of the output when `exit_wanted` was set
   bool may_abort = false;                               // in response to a disk error
   bool may_end = false;                                 // it may end by itself without being blamed
+  bool has_halted = false;                              // it was killed after one of its halt messages
   bool removing = false;                                // its removal was asked for, and may have been done
   std::map<std::string, std::string> expected_crashes;  // the role for each pattern; see expect_crash()
   NodeLog::Position before_crash{};                     // the output up to there has nothing to do with such a crash

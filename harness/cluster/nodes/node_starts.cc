@@ -98,6 +98,7 @@ void NodeProcesses::launch_one(Node& node) {
     node.exit_wanted = false;
     node.may_end = false;
     node.may_abort = false;
+    node.has_halted = false;
     node.awaits_restart = false;
     return node.removing;
   }();
