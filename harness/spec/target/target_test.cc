@@ -64,6 +64,7 @@ TEST(Target, SaysEverythingThatItsFileSays) {
       {"wal/*.wal", {nemesis::CorruptKind::bit_flip, nemesis::CorruptKind::truncate}, std::uint64_t{64} << 10},
       {"db", {nemesis::CorruptKind::truncate}, 0}};
   expected.refusals = {"bad crc"};
+  expected.halt_messages = {"storage is disabled"};
   EXPECT_EQ(load_target((testdata / "target_full.good.yaml").string(), ""), expected);
 }
 
