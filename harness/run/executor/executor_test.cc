@@ -80,6 +80,8 @@ TEST_F(Execution, DescribesAFailedStepWithRealNodesAndValues) {
       {"{note: {v3: L.commit_index}}, {await: {that: F.commit_index > v3, within: 2s}}",
        "n1.commit_index to be greater than 5, but after 2 s, n1.commit_index was 5"},
       {"{assert: L.term != G.term}", "n2.term to differ from n3.term, but n2.term was 1, n3.term was 1"},
+      {"{assert: L.term < 0 or F.term > 7}",
+       "n2.term to be less than 0 or n1.term to be greater than 7, but n1.term was 1, n2.term was 1"},
       {"{await: {leader: M, not: L, within: 1s}}",
        "a leader other than n2, but after 1 s, none of n1, n3 reported being the leader"},
       {"{invoke: {at: F, write: 7, expect: fail}}", "the write of 7 to key x at n1 to fail, but it succeeded"},

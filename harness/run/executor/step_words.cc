@@ -101,14 +101,17 @@ struct ExpectationWords {
   std::string operator()(const script::Assert& step) const { return (*this)(script::Conditions{step.conditions}); }
   std::string operator()(const script::Await& step) const { return std::visit(*this, step.what); }
 
-  std::string operator()(const script::Conditions& conditions) const {
+  std::string comparison(const Condition& one) const {
     constexpr std::array relations{"be", "differ from", "be less than", "be at most", "be greater than", "be at least"};
+    return fmt::format("{} to {} {}{}", to_string(without_variables(one.left, bindings)),
+                       relations.at(static_cast<std::size_t>(one.relation)),
+                       to_string(without_variables(one.right, bindings)),
+                       one.alternative.empty() ? "" : " or " + comparison(one.alternative.front()));
+  }
+  std::string operator()(const script::Conditions& conditions) const {
     std::vector<std::string> parts;
-    for (const Condition& one : conditions.all) {
-      parts.push_back(fmt::format("{} to {} {}", to_string(without_variables(one.left, bindings)),
-                                  relations.at(static_cast<std::size_t>(one.relation)),
-                                  to_string(without_variables(one.right, bindings))));
-    }
+    parts.reserve(conditions.all.size());
+    for (const Condition& one : conditions.all) parts.push_back(comparison(one));
     return fmt::to_string(fmt::join(parts, " and "));
   }
   std::string operator()(const script::Leader& leader) const {

@@ -209,6 +209,21 @@ void mention(const Condition& condition, Mentioned& mentioned) {
   for (const Condition& alternative : condition.alternative) mention(alternative, mentioned);
 }
 
+Observation decide_comparison(const Condition& condition, const Bindings& known) {
+  Observation judged = evaluate(condition.left, known);
+  if (!judged.value) return judged;
+  const Observation right = evaluate(condition.right, known);
+  if (!right.seen.empty()) add_seen(judged, right.seen);
+  judged.silent = right.silent;
+  judged.lacking = right.lacking;
+  if (right.value) {
+    judged.holds = compare(*judged.value, condition.relation, *right.value);
+    if (!judged.holds) judged.lacking = fmt::format("\"{}\" compares a value that is not a number", condition.text);
+  }
+  judged.value.reset();
+  return judged;
+}
+
 }  // namespace
 
 bool is_name_letter(char c) {
@@ -276,21 +291,12 @@ Observation evaluate(const Expression& expression, const Bindings& known) {
 }
 
 Observation decide(const Condition& condition, const Bindings& known) {
-  Observation judged = evaluate(condition.left, known);
-  if (!judged.value) return judged;
-  const Observation right = evaluate(condition.right, known);
-  if (!right.seen.empty()) add_seen(judged, right.seen);
-  judged.silent = right.silent;
-  judged.lacking = right.lacking;
-  if (right.value) {
-    judged.holds = compare(*judged.value, condition.relation, *right.value);
-    if (!judged.holds) judged.lacking = fmt::format("\"{}\" compares a value that is not a number", condition.text);
-  }
-  judged.value.reset();
-  if (judged.holds != false || condition.alternative.empty()) return judged;
-  Observation alternative = decide(condition.alternative, known);
-  add_seen(alternative, judged.seen);
-  return alternative;
+  Observation first = decide_comparison(condition, known);
+  if (first.holds == true || condition.alternative.empty()) return first;
+  Observation second = decide(condition.alternative, known);
+  if (!first.holds && second.holds != true) return first;  // the undecided one may be true
+  add_seen(second, first.seen);
+  return second;
 }
 
 Observation decide(const std::vector<Condition>& conditions, const Bindings& known) {

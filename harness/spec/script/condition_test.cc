@@ -43,6 +43,8 @@ TEST(Condition, HoldsOrNotByWhatWasObserved) {
       {"M == L or L.term + 1 == 4", true},
       {"M == H or L.term == 4", true},
       {"M == L or L.term == 4 or base < 7", false},
+      {"M.term > 0 or L.term > 0", true},
+      {"L.commit > 0 or L.term > 0", true},
   };
   for (const auto& row : table) EXPECT_EQ(judged(row.text).holds, row.holds) << row.text;
 }
@@ -51,7 +53,8 @@ TEST(Condition, TellsASilentNodeFromWhatTheTargetDoesNotTell) {
   EXPECT_THAT(judged("M.term == 3").silent, HasSubstr("timeout"));
   EXPECT_THAT(judged("L.commit == 3").lacking, HasSubstr("commit"));
   EXPECT_THAT(judged("L.role > 3").lacking, HasSubstr("not a number"));
-  EXPECT_EQ(judged("M.term == 3").holds, std::nullopt);
+  for (const char* text : {"M.term == 3", "M.term == 3 or L.term == 4", "L.term == 4 or M.term == 3"})
+    EXPECT_EQ(judged(text).holds, std::nullopt) << text;
 }
 
 TEST(Condition, SaysWhatItSaw) {
