@@ -167,6 +167,35 @@ exploratory: yes
   EXPECT_THAT(ended.output, HasSubstr("no operation succeeded during the steps"));
 }
 
+TEST_F(ScenarioCommand, PassesOnlyWithProofOfAnAwaitedActivityOrSaysThatItCannotKnow) {
+  const std::string lag = "  - kill: F\n  - bulk: {at: L, writes: 300}\n  - start: F\n";
+  const std::string wait = "  - await: {activity: snapshot-install, in: F, within: 3s}\n";
+  const std::string forced = "  - bulk: {at: L, writes: 1, force: snapshot-install}\n", search = "exploratory: yes\n";
+  const std::string exact = "{snapshot-install: \"installed the leader's snapshot\"}";
+  const struct {
+    std::string activities, steps;
+    int exit_code;
+    const char* output;
+  } table[] = {
+      {exact, lag + wait, 0, "1 passed"},
+      {exact, wait, 2, "has logged no snapshot-install"},
+      {exact, forced + wait, 2, "`force` added no writes"},
+      {exact, wait + search, 2, "has logged no snapshot-install"},
+      {exact, wait + lag + wait + search, 0, "has logged no snapshot-install"},
+      {"{snapshot-install: snapshot}", "  - kill: F\n  - start: F\n" + wait, 2, "a more specific text"},
+      {exact, "  - await: {activity: snapshot-instal, in: F}\n", 0, "(it defines snapshot-install)"},
+  };
+  for (const auto& row : table) {
+    const std::string target = folder_.write("logs.yaml", "extends: raftd\nactivities: " + row.activities);
+    const std::string name =
+        scenario("activity", "  - await: {leader: L, followers: [F]}\n  - invoke: {at: L, write: 1}\n" + row.steps +
+                                 "knobs: {snapshots: often}\n");
+    const EndedProgram ended = ordeal({"scenario", name, "--target", target});
+    EXPECT_EQ(ended.exit_code, row.exit_code) << row.steps << ended.output;
+    EXPECT_THAT(ended.output, HasSubstr(row.output)) << row.steps;
+  }
+}
+
 TEST_F(ScenarioCommand, ThoseOfTheLeadersDeathPassOnRaftd) {
   const EndedProgram ended =
       ordeal({"scenario", "leader-alone-has-it", "answer-lost", "minority-has-it-others-win", "--steps"});

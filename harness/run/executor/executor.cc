@@ -11,6 +11,7 @@
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/spec/target/capabilities.h"
+#include "harness/spec/target/pace.h"
 
 namespace ordeal::harness {
 
@@ -35,6 +36,7 @@ Executor::Executor(const script::Script& script, const Target& target, Context c
 
 bool Executor::run(Duration time_limit) {
   const Time began = now();
+  startup_looks_like_installation_ = all_members_logged(snapshot_install_activity);
   for (std::span<const script::Step> rest = script_.steps; !rest.empty(); rest = rest.subspan(1)) {
     if (now() - began > time_limit) {
       // A directed test proves nothing without its last steps, whereas a search can end anywhere.
@@ -63,7 +65,27 @@ bool Executor::run(Duration time_limit) {
     if (state == RunState::interrupted || outcome.end == StepEnd::finished) return true;
     if (outcome.ends_script()) return step.verdict == checker::Verdict::not_exercised;
   }
+  for (const auto& [activity, miss] : missed_activities_) {
+    if (!seen_activities_.contains(activity)) record(miss);
+  }
   return true;
+}
+
+bool Executor::all_members_logged(const std::string& activity) const {
+  if (!target_.activities.contains(activity)) return false;
+  const auto has_text = [&](const auto& log) { return LogTail(log).wrote(target_.activities.at(activity)); };
+  return std::ranges::all_of(environment_.cluster.members(), [&](const nemesis::Node& member) {
+    return std::ranges::any_of(environment_.cluster.outputs(member), has_text);
+  });
+}
+
+// A search continues after it has missed an activity, but it cannot pass unless another attempt succeeds.
+StepOutcome Executor::tolerate(const script::Step& step, const StepOutcome& outcome) {
+  const auto* line = script::awaited<script::LogLine>(step);
+  if (line == nullptr || !line->is_activity || std::get<script::Await>(step.action).may_not_happen)
+    return passed(outcome.detail);
+  missed_activities_.try_emplace(line->text, as_recorded(step, outcome, expectation_words(step, script_, bindings_)));
+  return {StepEnd::skipped, outcome.detail};
 }
 
 StepOutcome Executor::outcome_of(const script::Step& step) {
@@ -77,7 +99,7 @@ StepOutcome Executor::outcome_of(const script::Step& step) {
     background_faults_[named_faults_.at(inject->name)] = &step;
   }
   const bool is_tolerated = !script_.strict || (script_.exploratory && outcome.end == StepEnd::missed);
-  if (outcome.failed() && is_tolerated) return passed(outcome.detail);
+  if (outcome.failed() && is_tolerated) return tolerate(step, outcome);
   if (std::holds_alternative<script::CompareState>(step.action)) return outcome;  // it holds on any course
   if (outcome.end == StepEnd::violated && (!on_course_ || background_fault_was_missed())) {
     return {StepEnd::skipped, "an earlier step missed its state, so this invariant does not apply"};
@@ -266,14 +288,26 @@ Observation Executor::observe(const script::Progress& progress) {
   return progress_.check(progress, bindings_);
 }
 
-Observation Executor::observe(const script::LogLine& line) const {
+Observation Executor::observe(const script::LogLine& line) {
+  if (line.is_activity && line.text == snapshot_install_activity && startup_looks_like_installation_) {
+    return {.lacking =
+                fmt::format("every node logged \"{}\" at its first start; give activities.{} a more specific text",
+                            target_.activities.at(line.text), line.text)};
+  }
   for (const std::filesystem::path& log : environment_.cluster.outputs(node(line.node))) {
     const auto forced = line.is_activity ? forced_at_.find({line.text, log}) : forced_at_.end();
     LogTail tail(log, forced == forced_at_.end() ? present_life(log) : forced->second);
-    if (tail.wrote(line.is_activity ? target_.activities.at(line.text) : line.text)) return {.holds = true};
+    if (!tail.wrote(line.is_activity ? target_.activities.at(line.text) : line.text)) continue;
+    if (line.is_activity) seen_activities_.insert(line.text);
+    return {.holds = true};
   }
-  if (line.is_activity) return {.holds = false, .seen = fmt::format("{} has logged no {}", node(line.node), line.text)};
-  return {.holds = false, .seen = "the line is not in the node's log"};
+  if (!line.is_activity) return {.holds = false, .seen = "the line is not in the node's log"};
+  const bool is_forced = std::ranges::any_of(forced_at_, [&](const auto& one) { return one.first.first == line.text; });
+  const bool lacks_volume = is_forced && volume_of(target_, line.text).writes == 0;
+  return {.holds = false,
+          .seen = fmt::format(
+              "{} has logged no {}{}", node(line.node), line.text,
+              lacks_volume ? "; `force` added no writes, because the calibration has no value for it" : "")};
 }
 
 void Executor::query(const Mentioned& mentioned) {

@@ -9,6 +9,7 @@
 #include <future>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -59,6 +60,8 @@ class Executor {
 
   // executor.cc
   StepOutcome outcome_of(const script::Step& step);
+  StepOutcome tolerate(const script::Step& step, const StepOutcome& outcome);
+  bool all_members_logged(const std::string& activity) const;
   void bind_defaults(const script::Step& step);
   void record(const ExecutedStep& step) const;
   StepOutcome execute(const script::Await& await);
@@ -67,7 +70,7 @@ class Executor {
   StepOutcome execute(const script::Let& let);
   Observation observe(const script::Leader& leader);
   Observation observe(const script::Conditions& conditions);
-  Observation observe(const script::LogLine& line) const;
+  Observation observe(const script::LogLine& line);
   Observation observe(const script::Progress& progress);
   Observation observe(const script::Elapsed& elapsed) const;
   Observation bind(const script::Leader& wanted, const nemesis::Node& leader);
@@ -187,6 +190,9 @@ class Executor {
   std::stop_source stop_bulk_;
   // By activity and log file: the file's size when the latest step that forces the activity began.
   std::map<std::pair<std::string, std::filesystem::path>, std::uint64_t> forced_at_;
+  std::set<std::string> seen_activities_;
+  std::map<std::string, ExecutedStep> missed_activities_;  // the first tolerated miss of each
+  bool startup_looks_like_installation_ = false;           // even to the first leader, which had no snapshot to receive
 
   nemesis::Nodes learners_;   // a step has added them, and no step has promoted them
   nemesis::Nodes doubtful_;   // their addition or removal is indeterminate

@@ -8,6 +8,7 @@
 
 #include <cmath>
 #include "harness/spec/plan/consistency_section.h"
+#include "harness/spec/schema/suggestion.h"
 #include "harness/spec/script/fit.h"
 #include "harness/spec/script/inference.h"
 #include "harness/spec/script/reserved_keys.h"
@@ -246,8 +247,13 @@ Duration election_timeout(const Script& script, const Target& target) {
 }
 
 std::string why_skipped(const Step& step, const Target& target) {
-  if (const auto* line = awaited<LogLine>(step); line && line->is_activity && !target.activities.contains(line->text))
-    return "whether it happened is unknown, because the target file defines no activities." + line->text;
+  if (const auto* line = awaited<LogLine>(step); line && line->is_activity && !target.activities.contains(line->text)) {
+    std::vector<std::string_view> names;
+    for (const auto& [name, text] : target.activities) names.push_back(name);
+    const std::string_view similar = similar_word(line->text, names);
+    return fmt::format("whether it happened is unknown, because the target file defines no activities.{}{}", line->text,
+                       similar.empty() ? "" : fmt::format(" (it defines {})", similar));
+  }
   Mentioned mentioned;
   if (const auto* assertion = std::get_if<Assert>(&step.action)) mentioned = mentioned_in(assertion->conditions);
   if (const auto* let = std::get_if<Let>(&step.action)) {
