@@ -9,7 +9,6 @@ import dataclasses
 import json
 import os
 import re
-import signal
 import subprocess
 import sys
 import time
@@ -86,7 +85,7 @@ def search(arguments: argparse.Namespace, flags: list[str], directory: Path, bug
         while campaign.poll() is None and not all(bug.shown_by for bug in bugs):
             time.sleep(1)
             note_failures(store, seen, bugs, time.monotonic() - began)
-        campaign.send_signal(signal.SIGINT)
+        campaign.terminate()  # a job in the background of a script ignores SIGINT
     note_failures(store, seen, bugs, time.monotonic() - began)
     summaries = list(store.glob("campaigns/general/2*/campaign.json"))
     if not summaries:
