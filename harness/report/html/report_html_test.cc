@@ -80,6 +80,12 @@ TEST(ReportHtml, TheWitnessShowsEachOperationWhatWasPossibleAndTheFaultsMeanwhil
                        "Sequence diagram", "pause one (n4)", "linearizable violated", "class=\"bar culprit\""}));
 }
 
+TEST(ReportHtml, ShowsTheSequenceDiagramDirectlyBelowTheHeadline) {
+  const std::string html = html_of(sample_run({.verdict = Verdict::invalid}));
+  ASSERT_TRUE(contains(html, "<section id=\"diagram\">"));
+  EXPECT_EQ(html.find("<section", html.find("</header>")), html.find("<section id=\"diagram\">"));
+}
+
 TEST(ReportHtml, SaysFirstWhatWasExpectedAndWhatWasSeen) {
   const std::string html = html_of(sample_run({.verdict = Verdict::invalid, .operations = 100}));
   const std::size_t promised = html.find("<dt>Expected</dt><dd>Each operation takes effect atomically");
