@@ -187,8 +187,8 @@ void print_run(const RunRow& run) {
   for (const RunFailure& failure : run.failures)
     detail += (detail.empty() ? "" : ", ") + failure.fingerprint + (failure.is_known ? " (known)" : "");
   const std::string build = run.build == "as installed" ? "the default binary" : run.build;  // stores have that name
-  print_progress(fmt::format("{:>6}  {:<12}  {} on {}, seed {}{}{}", run.number, label_of(run.outcome), run.plan, build,
-                             run.seed, detail.empty() ? "" : "; ", detail));
+  print_progress(fmt::format("{:>6}  {:<12}  {} on {}, seed {}{}{}", run_label(run.number), label_of(run.outcome),
+                             run.plan, build, run.seed, detail.empty() ? "" : "; ", detail));
 }
 
 // Executes the runs and studies the failures. Marks the campaign as ended unless something stops it early.

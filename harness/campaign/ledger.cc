@@ -47,7 +47,7 @@ void Ledger::add(const AuxiliaryRun& run) {
                    .build = run.build,
                    .seed = run.outcome.results->seed,
                    .started = utc_text(std::chrono::system_clock::now()),
-                   .folder = fmt::format("{}/{}", campaign_.folder, next_auxiliary_)};
+                   .folder = fmt::format("{}/{}", campaign_.folder, run_label(next_auxiliary_))};
   next_auxiliary_ += options_.shard.n;
   std::filesystem::remove_all(index_.store() / row.folder);  // left by a campaign that was killed
   create_directories(index_.store() / campaign_.folder);

@@ -68,6 +68,10 @@ std::optional<Turn> turn_at(const Campaign& campaign, std::uint64_t campaign_see
 
 }  // namespace
 
+std::string run_label(std::uint64_t number) {
+  return number > last_numbered_run ? fmt::format("extra-{}", number - last_numbered_run) : std::to_string(number);
+}
+
 std::optional<NumberedRun> numbered_run(const Campaign& campaign, std::uint64_t campaign_seed, std::uint64_t number) {
   const std::uint64_t round = (number - 1) / campaign.builds.size();
   NumberedRun run{.number = number, .build = static_cast<std::size_t>((number - 1) % campaign.builds.size())};

@@ -24,6 +24,9 @@ namespace ordeal::harness {
 
 inline constexpr std::uint64_t last_numbered_run = 1'000'000'000;  // auxiliary runs (ledger.h) have higher numbers
 
+// How a run's number is shown: "17", or "extra-1" for the first auxiliary run.
+std::string run_label(std::uint64_t number);
+
 struct NumberedRun {
   std::uint64_t number = 0;
   std::size_t plan = 0, build = 0;  // indices into the campaign's lists

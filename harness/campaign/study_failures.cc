@@ -29,7 +29,7 @@ std::filesystem::path scratch_beside(const RunDirectory& run) {
 void confirm_failure(const Campaign& campaign, RunRow run, const RunDirectory& folder, const BatchOptions& batch,
                      CampaignIndex& index) try {
   if (!run.cause.repeatability.empty() || batch.interrupted() || !can_replay_exactly(folder)) return;
-  const auto say = [&](const std::string& line) { os::log_info("run {}: {}", run.number, line); };
+  const auto say = [&](const std::string& line) { os::log_info("run {}: {}", run_label(run.number), line); };
   say("replaying it exactly and in real time");
   const Causality causality =
       test_repeatability(folder, {.batch = batch,
@@ -42,7 +42,7 @@ void confirm_failure(const Campaign& campaign, RunRow run, const RunDirectory& f
   if (!run.cause.repeatability.empty()) say(run.cause.repeatability);
   index.record_cause(run.id, run.cause);
 } catch (const std::runtime_error& error) {
-  os::log_warning("cannot replay run {}: {}", run.number, error.what());
+  os::log_warning("cannot replay run {}: {}", run_label(run.number), error.what());
 }
 
 void replay_failure(const Campaign& campaign, const RunRow& run, const RunDirectory& folder,
@@ -58,7 +58,8 @@ void replay_failure(const Campaign& campaign, const RunRow& run, const RunDirect
   if (end) batch = batch.within(*end - Clock::now());
   if (is_simulated(folder)) return confirm_failure(campaign, run, folder, batch, index);
   if (campaign.replays == 0 || run.replays.runs > 0 || interrupted()) return;
-  os::log_info("replaying run {} ({})", run.number, counted(static_cast<std::uint64_t>(campaign.replays), "replay"));
+  os::log_info("replaying run {} ({})", run_label(run.number),
+               counted(static_cast<std::uint64_t>(campaign.replays), "replay"));
   const Tally tally = trial(read_recorded_run(folder).test, std::nullopt,
                             {.batch = batch, .directory = scratch_beside(folder), .times = campaign.replays});
   index.record_replays(run.id, tally.rate);
@@ -72,7 +73,7 @@ void shrink_failure(const Campaign& campaign, const RunRow& run, const RunDirect
   if (is_over() || !run.shrunk.empty()) return;
   const RecordedRun recorded = can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
   if (!why_not_shrunk(recorded).empty()) return;
-  const auto say = [&](const std::string& line) { os::log_info("shrinking run {}: {}", run.number, line); };
+  const auto say = [&](const std::string& line) { os::log_info("shrinking run {}: {}", run_label(run.number), line); };
   const ShrunkRun small = shrink_run(recorded, {.batch = {.jobs = campaign.jobs, .interrupted = is_over},
 
                                                 .directory = scratch_beside(folder),
@@ -107,7 +108,7 @@ std::vector<RunRow> runs_to_explain(const CampaignSummary& night) {
 
 void explain_campaign_run(const Campaign& campaign, RunRow run, const RunDirectory& folder, Clock::duration budget,
                           CampaignIndex& index) {
-  const auto say = [&](const std::string& line) { os::log_info("explaining run {}: {}", run.number, line); };
+  const auto say = [&](const std::string& line) { os::log_info("explaining run {}: {}", run_label(run.number), line); };
   BatchOptions batch{.jobs = campaign.jobs};
   // A simulated run is first replayed, for which explain_run() has no limit.
   if (is_simulated(folder)) batch = batch.within(budget);
@@ -141,7 +142,7 @@ void study_failures(const Campaign& campaign, const std::function<CampaignSummar
     try {
       explain_campaign_run(campaign, run, RunDirectory(store / run.folder), share, index);
     } catch (const std::runtime_error& error) {  // the failure stands without its explanation
-      os::log_warning("cannot explain run {}: {}", run.number, error.what());
+      os::log_warning("cannot explain run {}: {}", run_label(run.number), error.what());
       run.cause.was_tested = true;
       index.record_cause(run.id, run.cause);
     }

@@ -6,6 +6,7 @@
 #include <array>
 #include <map>
 
+#include "harness/campaign/numbered_run.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
@@ -27,8 +28,8 @@ std::vector<Problem> problems_by_cause(const std::vector<RunRow>& runs, ProblemK
     const RunRow& first = *group.front();
     const std::string others = group.size() > 1 ? " and " + counted(group.size() - 1, "other") : "";
     problems.push_back({.kind = kind,
-                        .subject = fmt::format("run {}", first.number),
-                        .text = fmt::format("run {}{}: {}", first.number, others, first.why)});
+                        .subject = fmt::format("run {}", run_label(first.number)),
+                        .text = fmt::format("run {}{}: {}", run_label(first.number), others, first.why)});
   }
   return problems;
 }

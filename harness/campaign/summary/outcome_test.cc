@@ -95,6 +95,14 @@ TEST(CampaignOutcome, IsTheSameInEveryReport) {
   }
 }
 
+TEST(CampaignOutcome, CountsAuxiliaryRunsFromOne) {
+  CampaignSummary night = green_night();
+  add_failure(night, true);
+  night.failures.front().runs.front().number = 1'000'000'001;
+  EXPECT_THAT(to_html(night),
+              testing::AllOf(testing::HasSubstr("run extra-1"), testing::Not(testing::HasSubstr("1000000001"))));
+}
+
 TEST(CampaignOutcome, KeepsNamesAndMessagesAsText) {
   const std::string hostile = "<i>[x](y)`\x1b";
   CampaignSummary night = green_night();

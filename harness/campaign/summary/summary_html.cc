@@ -6,6 +6,7 @@
 
 #include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
+#include "harness/campaign/numbered_run.h"
 #include "harness/campaign/summary/outcome.h"
 #include "harness/campaign/summary/search_depth.h"
 #include "harness/campaign/summary/summary_reports.h"
@@ -23,7 +24,7 @@ std::string seconds_text(double seconds) {
 }
 
 Markup run_link(const RunRow& run, const char* page) {
-  const std::string name = fmt::format("run {}", run.number), directory = url_segment(folder_name(run));
+  const std::string name = fmt::format("run {}", run_label(run.number)), directory = url_segment(folder_name(run));
   if (run.outcome == RunStatus::harness_failure || run.verdict == missing_verdict)
     return hyperlink(directory + ".log", name);
   return run.kept == Kept::nothing ? name : hyperlink(directory + "/" + page, name);
