@@ -47,6 +47,7 @@ Occurrences::Node& Occurrences::node(const std::string& name) {
 void Occurrences::client_event(const Event& event) {
   const bool read = only_observes(event.f);
   if (event.type == EventType::invoke) {
+    reported_.operations = true;
     Node& asked = node(event.node);
     if (read) {
       if (asked.leads && asked.overtaken) add(OccurrenceKind::read_begun, &asked, event.time).of_deposed = true;

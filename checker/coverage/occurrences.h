@@ -68,6 +68,7 @@ struct Reported {
   bool leaders = false;                       // which node leads
   bool commits = false;                       // how far each node has committed
   bool log_ends = false, log_begins = false;  // of each node
+  bool operations = false;                    // what clients requested
 };
 
 class Occurrences {

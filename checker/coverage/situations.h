@@ -18,6 +18,7 @@ struct Situation {
   std::string_view name;   // in results.json: "election-under-load"
   std::string_view words;  // "a leader was elected while clients were writing"
   Needs needs = Needs::nothing;
+  bool needs_operations = false;  // it shows only in a history with the operations of clients
   // The only kinds of fault that cause it; empty: any fault, or none, may cause it.
   std::vector<std::string_view> faults{};
   bool (*came)(const Occurrence& occurrence) = nullptr;

@@ -310,6 +310,20 @@ TEST(Promises, MakeWriteSkewValidWhereOnlySnapshotsArePromised) {
   EXPECT_EQ(judged({"snapshot-isolation"}), Verdict::valid);
 }
 
+TEST(RunCoverage, CannotTellWhetherTestCommandsWithoutAHistoryWroteDuringAnElection) {
+  WrittenRun run;
+  run.recorder.record(stage_event(stage::load_began));
+  run.recorder.record(checker::leader_event({.node = "n1", .leads = true, .term = 2}));
+  run.recorder.record(stage_event(stage::load_ended));
+  run.end();
+  Target target;
+  EXPECT_TRUE(run.judged(plan_of_three(), target).coverage.situations.front().visible);
+  target.test.emplace();
+  const CoveragePoint election = run.judged(plan_of_three(), target).coverage.situations.front();
+  EXPECT_FALSE(election.visible);
+  EXPECT_EQ(election.why_never, "the test commands wrote no history");
+}
+
 // n1 and n2 take the leadership from each other although nothing is wrong with either.
 class UnsteadyRun : public testing::Test, protected WrittenRun {
  protected:

@@ -12,6 +12,7 @@
 
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/logs/log_tail.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/text/quantities.h"
 #include "nemesis/inject/control.h"
 
@@ -22,7 +23,10 @@ using checker::Needs;
 using checker::Situation;
 
 // Why a situation cannot be seen in this run; empty: it can.
-std::string why_hidden(Needs needs, const checker::Reported& reported, const Target& target) {
+std::string why_hidden(const Situation& situation, const checker::Reported& reported, const Target& target) {
+  if (situation.needs_operations && !reported.operations && !sends_requests(target))
+    return "the test commands wrote no history";
+  const Needs needs = situation.needs;
   if (needs == Needs::nothing || (needs == Needs::leaders && reported.leaders)) return "";
   if (needs == Needs::leaders) return "no node reported whether it is the leader";
   if (needs == Needs::commits ? reported.commits : needs == Needs::log_ends ? reported.log_ends : reported.log_begins)
@@ -69,7 +73,7 @@ RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan,
     for (const auto& [kind, count] : seen.under) row.under[kind.empty() ? "no fault" : kind] = count;
     times += seen.times;
     if (seen.times > 0) continue;
-    row.why_never = why_hidden(situation.needs, coverage.reported(), target);
+    row.why_never = why_hidden(situation, coverage.reported(), target);
     row.visible = row.why_never.empty();
     if (row.visible)
       row.why_never = plan == nullptr ? "not reached by any step" : why_never(situation, coverage, *plan, load);
