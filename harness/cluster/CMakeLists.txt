@@ -1,7 +1,8 @@
 # The system under test: its sandbox or hosts, nodes, probes and clients.
 harness_library(cluster
   SOURCES
-    builds/build_files.cc builds/container.cc builds/find_binary.cc builds/image.cc builds/version.cc
+    builds/build_files.cc builds/container.cc builds/find_binary.cc builds/image.cc builds/relative_paths.cc
+    builds/version.cc
     commands/command_process.cc commands/command_schedule.cc commands/command_site.cc commands/failed_tests.cc
     commands/test_template.cc
     hosts/agent_script.cc hosts/evidence_text.cc hosts/frames.cc hosts/host_address.cc hosts/host_connection.cc

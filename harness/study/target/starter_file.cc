@@ -8,11 +8,11 @@
 #include <array>
 #include <boost/algorithm/string/replace.hpp>
 #include <boost/json/serialize.hpp>
-#include <filesystem>
 #include <map>
 #include <sstream>
 #include <utility>
 
+#include "harness/cluster/builds/relative_paths.h"
 #include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
@@ -50,22 +50,6 @@ std::string yaml_strings(std::vector<std::string> items) {
   return items.empty() ? "" : fmt::format("[{}]", fmt::join(items, ", "));
 }
 
-std::string below_here(const std::string& path) {
-  if (path.starts_with("${")) return path;
-  return "${here}" / std::filesystem::path(path).lexically_normal();
-}
-
-// A bare argument such as "server" stays, even if a file has that name.
-std::vector<std::string> with_anchored_files(std::vector<std::string> command, const StarterOptions& options) {
-  for (std::string& argument : command) {
-    const bool is_path = &argument == command.data()
-                             ? argument.find('/') != std::string::npos
-                             : argument.find_first_of("./") != std::string::npos && options.is_file(argument);
-    if (is_path) argument = below_here(argument);
-  }
-  return command;
-}
-
 Placeholders command_placeholders(const StarterOptions& options, const std::string& port) {
   std::vector<std::string> command = split_command_line(options.command), environment;
   if (options.command.empty()) {
@@ -81,7 +65,7 @@ Placeholders command_placeholders(const StarterOptions& options, const std::stri
     command.erase(command.begin());
   }
   if (command.empty()) throw ConfigError("--command: names no executable; specify one, as in './kvd --id ${id}'");
-  command = with_anchored_files(command, options);
+  command = with_anchored_paths(command, options.is_file);
   const std::string binary = std::exchange(command.front(), "${binary}");
   const bool names_data = options.command.empty() || options.command.find("${data}") != std::string::npos;
   return {{"binary", yaml_string(binary)},
@@ -96,7 +80,7 @@ std::string request_keys(const std::string& request, const StarterOptions& optio
   if (options.client == "lines") return "send: " + yaml_string(request);
   if (options.client == "resp") return "send: " + yaml_strings(split_command_line(request));
   if (options.client == "cli")
-    return "command: " + yaml_strings(with_anchored_files(split_command_line(request), options));
+    return "command: " + yaml_strings(with_anchored_paths(split_command_line(request), options.is_file));
   std::string method, path, body;
   if (!re2::RE2::FullMatch(request, R"((?s)\s*(?:([A-Z]+)\s+)?(\S+)\s*(.*))", &method, &path, &body)) {
     throw ConfigError("--read and --write need a request; run with --help for examples");
