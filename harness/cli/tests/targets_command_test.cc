@@ -182,6 +182,7 @@ TEST_F(TargetsCheck, SaysWhyAClusterDoesNotStart) {
   } cases[] = {
       {"command: [sh, -c, 'echo no such disk >&2; exit 3']\n",
        {"exited before all nodes were ready: exit status 3", "logged these last lines", "no such disk"}},
+      {"command: [sh, -c, 'exit 1', -cp, 'lib/*']\n", {"its own directory", "replace `lib/*` with `${here}/lib/*`"}},
       {"extra-args: [--no-such-flag]\n", {"exited before all nodes were ready", "no-such-flag"}},
       // Both servers of a node listen on the same port.
       {"command: ['${binary}', '--id=${id}', '--cluster=${nodes:{id}={ip}:8100}', '--client-address=${ip}:8100', "

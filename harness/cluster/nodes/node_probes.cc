@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "harness/cluster/builds/relative_paths.h"
 #include "harness/cluster/groups/supervisor.h"
 #include "harness/cluster/nodes/cluster_access.h"
 #include "harness/cluster/nodes/node_life.h"
@@ -82,6 +83,13 @@ void NodeProcesses::await_ready(std::chrono::nanoseconds within, const std::vect
   std::string message;
   for (const Unready& one : late) message += fmt::format("{}: {}\n", one.node, one.why);
   const Node& first = at(late.front().node);
+  if (!target_.image && !target_.directory.starts_with('/')) {
+    const std::string hint = relative_path_hint(target_.command, [](const std::string& path) {
+      std::error_code ignored;
+      return std::filesystem::is_regular_file(path, ignored);
+    });
+    if (!hint.empty()) message += fmt::format("hint: {}\n", hint);
+  }
   const std::vector<std::string> lines = first.log.last_lines();
   throw ClusterError(fmt::format("{}{} {}", message, first.name(),
                                  lines.empty()

@@ -61,6 +61,7 @@ Placeholders command_placeholders(const StarterOptions& options, const std::stri
   }
   std::string name, value;
   while (!command.empty() && re2::RE2::FullMatch(command.front(), R"((?s)(\w+)=(.*))", &name, &value)) {
+    if (is_search_path_variable(name)) value = anchored_search_path(value);
     environment.push_back(fmt::format("{}: {}", name, yaml_string(value)));
     command.erase(command.begin());
   }

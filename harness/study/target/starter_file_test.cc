@@ -27,6 +27,18 @@ TEST(StarterFiles, TakeTheEnvironmentTheExecutableAndItsFilesFromTheCommand) {
       "{ID: '${id}'}\n'python3'\n['${binary}', '${here}/kv.py', 'serve', '/etc/kv', 'it''s', '@name@']\n${data}\n");
 }
 
+TEST(StarterFiles, AnchorSearchPathsButNotDataDirectories) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"java -cp lib/*:classes:/x.jar Kv .", "['-cp', '${here}/lib/*:${here}/classes:/x.jar', 'Kv', '.']"},
+      {"erl -pa . deps/ra -s kv", "['-pa', '${here}', '${here}/deps/ra', '-s', 'kv']"},
+      {"java -cp ${data}:. Kv", "['-cp', '${data}:${here}', 'Kv']"},
+      {"kvd --data .", "['--data', '.']"}};
+  for (const auto& [command, arguments] : cases)
+    EXPECT_EQ(fill_starter_file("@arguments@", {.command = command}), arguments + "\n");
+  EXPECT_EQ(fill_starter_file("@environment@", {.command = "PYTHONPATH=src DB=db kvd"}),
+            "{PYTHONPATH: '${here}/src', DB: 'db'}\n");
+}
+
 TEST(StarterFiles, OmitLinesWithoutAValue) {
   EXPECT_EQ(fill_starter_file("a: @environment@\nb: @binary@\nc: @directory@\n", {.command = "bin/kvd ${data}"}),
             "b: '${here}/bin/kvd'\n");
