@@ -89,4 +89,11 @@ std::vector<fs::path> build_files(const Target& target, const fs::path& binary) 
   return files.empty() ? std::vector{binary} : files;
 }
 
+bool is_only_launcher(const Target& target, const fs::path& binary) {
+  static const re2::RE2 others("erl|iex|mix|rebar3|clojure|clj|lein|mvn|gradle|sbt|scala|kotlin|cargo|go|npm|npx|uv");
+  return target.build.empty() && !target.image &&
+         (is_interpreter(binary) || re2::RE2::FullMatch(binary.filename().string(), others)) &&
+         build_files(target, binary) == std::vector{binary};
+}
+
 }  // namespace ordeal::harness

@@ -13,4 +13,8 @@ namespace ordeal::harness {
 // directory stands for its files in sorted order. Never empty. Throws ConfigError if `build` has no file.
 std::vector<std::filesystem::path> build_files(const Target& target, const std::filesystem::path& binary);
 
+// True if the build would be identified only by a program that starts the server's code, such as `erl`. Changes of that
+// code would then go unnoticed.
+bool is_only_launcher(const Target& target, const std::filesystem::path& binary);
+
 }  // namespace ordeal::harness

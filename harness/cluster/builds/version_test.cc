@@ -82,8 +82,12 @@ TEST(BuildFiles, AreTheCodeThatAnInterpreterRuns) {
         Case{{"sh", "-c", "exec /bin/sh " + one.string()}, {one}}, Case{{"server", "--config", one}, {"server"}}}) {
     target.command = c.command;
     EXPECT_EQ(build_files(target, c.command.front()), c.files);
+    EXPECT_FALSE(is_only_launcher(target, c.command.front()));
   }
+  target.command = {"erl", "-s", "kv"};
+  EXPECT_TRUE(is_only_launcher(target, "/usr/bin/erl"));
   target.build = one.parent_path();
+  EXPECT_FALSE(is_only_launcher(target, "/usr/bin/erl"));
   const std::string before = build_of(target, "server").sha256;
   folder.write("kv/b", "changed");
   EXPECT_NE(build_of(target, "server").sha256, before);

@@ -12,6 +12,7 @@
 #include "checker/phrases.h"
 #include "harness/batch/import/test_importer.h"
 #include "harness/cluster/adapter/adapter.h"
+#include "harness/cluster/builds/build_files.h"
 #include "harness/cluster/nodes/bring_up.h"
 #include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/directory/run_directory.h"
@@ -161,6 +162,12 @@ int check_target(const TargetCheck& check) {
       [&] {
         bool failed = false;
         std::vector<std::string> advice;
+        if (is_only_launcher(check.target, check.binary)) {
+          advice.push_back(fmt::format(
+              "set `build` to the server's code, such as ${{here}}/src. Only the launcher `{}` identifies the build "
+              "now, so reports and replays cannot tell versions of the server apart.",
+              check.binary.filename().string()));
+        }
         check_cluster(check, unavailable, [&](const TargetTestResult& result) {
           failed |= print(result);
           advice.insert(advice.end(), result.advice.begin(), result.advice.end());
