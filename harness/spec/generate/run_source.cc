@@ -19,7 +19,7 @@ std::span<const RunSource> run_sources() {
        .description = "Repeat random faults and look for resource leaks",
        .generate = generate::growth_script,
        .measures_growth = true},
-      {.name = "varied", .generate = generate::random_script, .is_released_alias = true},
+      {.name = "varied", .generate = generate::random_script, .is_search = true, .is_released_alias = true},
       {.name = "sweep", .is_sweep = true}};
   return table;
 }
