@@ -61,6 +61,12 @@ Choices scenarios() {
   return choices;
 }
 
+Choices plans_and_scenarios() {
+  Choices choices = plans();
+  std::ranges::copy_if(scenarios(), std::back_inserter(choices), [](const Choice& one) { return one.word != "list"; });
+  return choices;
+}
+
 Choices mutants() {
   Choices choices;
   for (const Mutant& mutant : load_mutants(mutant_directory())) choices.push_back({mutant.name, mutant.mechanism});
@@ -99,6 +105,7 @@ struct Source {
 };
 constexpr Source sources[] = {
     {"PLAN", plans},
+    {"TEST", plans_and_scenarios},
     {"TARGET", targets},
     {"NAME", scenarios},
     {"CAMPAIGN", campaigns},

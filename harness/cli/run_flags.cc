@@ -103,7 +103,7 @@ void add_target(CLI::App& app, std::vector<std::string>& overrides) {
 void add_maelstrom(CLI::App& app,
                    const std::function<void(const std::string& target, const std::string& binary)>& select) {
   const auto on_program = [&app, select](const std::string& program) {
-    for (const char* name : {"PLAN", "TARGET"}) {
+    for (const char* name : {"TEST", "TARGET"}) {
       if (CLI::Option* positional = app.get_option_no_throw(name)) positional->required(false);
     }
     select("maelstrom-" + app.get_option("--workload")->as<std::string>(), program);

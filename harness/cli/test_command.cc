@@ -131,7 +131,7 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
 }
 
 int run_with_summary(const TestFlags& flags) {
-  if (flags.sweeps) throw ConfigError("--sweep: a plan has too many points; use `ordeal scenario random --sweep`");
+  if (flags.sweeps) throw ConfigError("--sweep: a plan has too many points; use `ordeal run random --sweep`");
   if (flags.suite.is_matrix || flags.count > 1) return run_with_table(flags, {flags.request.name});
   outlive_readers();
   const auto output = flags.suite.json ? RunOptions::Output::json : RunOptions::Output::summary;
@@ -144,6 +144,7 @@ int run_with_summary(const TestFlags& flags) {
 }
 
 int run_scenarios(TestFlags flags, const std::vector<std::string>& names) {
+  flags.request.format = TestFormat::scenario;
   const std::vector<std::string> shipped = shipped_scenarios();
   if (names == std::vector<std::string>{"list"}) {
     for (const std::string& name : shipped)
@@ -235,23 +236,29 @@ void add_test_flags(CLI::App& app, TestFlags& flags) {
 
 Action declare_run(CLI::App& app) {
   auto flags = std::make_shared<TestFlags>();
-  app.add_option("PLAN", flags->request.name, "Plan file, or the name of a shipped plan; optional with --maelstrom")
+  app.add_option("TEST", flags->request.name,
+                 "Plan or scenario: a file, a shipped name, or `random` to generate a scenario from the seed; optional "
+                 "with --maelstrom")
       ->required();
   add_test_flags(app, *flags);
   app.footer(
       "Example: ordeal run quickstart --seed 7 --set nodes=3 --set duration=20s\n"
-      "         ordeal run swarm --target ./my-server.yaml --set duration=1m\n\n"
+      "         ordeal run swarm --target ./my-server.yaml --set duration=1m\n"
+      "         ordeal run split-brain --target ./my-server.yaml\n\n"
       "Exit codes:\n"
       "  0    The run is valid\n"
       "  1    The run is invalid or unavailable\n"
       "  2    The run is unknown or not-exercised\n"
       "  254  Usage error\n"
       "  255  Harness failure");
-  return [flags] { return run_with_summary(*flags); };
+  return [flags] {
+    const std::optional<std::string> scenario = scenario_named(flags->request.name);
+    return scenario ? run_scenarios(*flags, {*scenario}) : run_with_summary(*flags);
+  };
 }
 
 Action declare_scenario(CLI::App& app) {
-  auto flags = std::make_shared<TestFlags>(TestFlags{{.format = TestFormat::scenario}});
+  auto flags = std::make_shared<TestFlags>();
   auto names = std::make_shared<std::vector<std::string>>();
   app.add_option("NAME", *names,
                  "Shipped scenario names or file paths; or `all` (run every shipped scenario), `list` (list them), "

@@ -101,7 +101,7 @@ TEST(BadConfiguration, ThatIsNoTextIsRefusedWithItsPlace) {
        "plan_x:2:7: found a no-break space (U+00A0), probably pasted from a web page; replace it with a regular space"},
       {"name: etcd\nbinary: etcd\n",
        "plan_x: this is a target file, not a plan; refer to it from a plan with target: plan_x"},
-      {"name: figure-8\nsteps: []\n", "plan_x: this is a scenario, not a plan; run it with: ordeal scenario plan_x"},
+      {"name: figure-8\nsteps: []\n", "plan_x: this is a scenario, not a plan; run it with: ordeal run plan_x"},
       {"name: x", "accepted"},
   };
   for (const auto& [text, expected] : cases) EXPECT_EQ(verdict("plan_x", text), expected);

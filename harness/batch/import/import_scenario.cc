@@ -10,7 +10,9 @@
 #include "harness/run/process/program.h"
 #include "harness/spec/generate/run_source.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/document.h"
 #include "harness/spec/schema/input_file.h"
+#include "harness/spec/schema/suggestion.h"
 
 namespace ordeal::harness {
 namespace {
@@ -45,6 +47,25 @@ std::vector<std::string> shipped_scenarios(const std::vector<std::string>& witho
   std::vector<std::string> names = yaml_files(config_directory() / "scenarios");
   for (const std::string& name : without) std::erase(names, name);
   return names;
+}
+
+std::optional<std::string> scenario_named(const std::string& name) {
+  std::filesystem::path file;
+  try {
+    file = find_plan(name, config_directory());
+  } catch (const ConfigError&) {
+    if (source_named(name).generate != nullptr || name == "all") return name;
+    // A misspelled name gets its error from the kind of test that it resembles.
+    const std::vector<std::string> scenarios = shipped_scenarios(), plans = yaml_files(config_directory());
+    std::vector<std::string_view> known(plans.begin(), plans.end());
+    known.insert(known.end(), scenarios.begin(), scenarios.end());
+    return std::ranges::count(scenarios, similar_word(name, known)) > 0 ? std::optional(name) : std::nullopt;
+  }
+  std::error_code ignored;
+  if (!std::filesystem::is_regular_file(file, ignored)) return std::nullopt;  // a pipe can be read only once
+  const YamlNode root = parse_document(read_input_file(file, "plan"), file);
+  if (find(root, "steps") == nullptr || find(root, "nemesis") != nullptr) return std::nullopt;
+  return file.has_parent_path() || file.extension() == ".yaml" ? file.native() : "./" + file.native();
 }
 
 ScenarioFile read_scenario(const std::string& name, const std::string& target_name) {

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -56,6 +57,10 @@ class TestImporter {
   std::map<std::string, std::pair<std::string, std::string>> plans_;  // the path and the text, by name
   std::set<std::string> printed_;                                     // notes and warnings
 };
+
+// The path or name of the scenario that `name` refers to; nullopt if it is a plan, or unknown. If a plan and a scenario
+// have the same name, it refers to the plan.
+std::optional<std::string> scenario_named(const std::string& name);
 
 std::vector<std::string> shipped_scenarios(const std::vector<std::string>& without = {});
 std::vector<script::Scenario> load_shipped_scenarios(const Target& target);

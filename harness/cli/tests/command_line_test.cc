@@ -31,6 +31,7 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
       {{"run", "quickstrat"}, "plan quickstrat: no such plan, looked for configs/quickstrat.yaml and "},
       {{"run", "quickstrat"}, "did you mean quickstart?"},
       {{"scenario", "split-brian"}, "did you mean split-brain?"},
+      {{"run", "split-brian"}, "did you mean split-brain?"},
       {{"help", "rnu"}, "did you mean run?"},
       {{"list", "plns"}, "WHAT: `plns` is unknown; did you mean plans?"},
       // Files and run folders.
@@ -156,6 +157,20 @@ TEST_F(OrdealRunsOnClusters, SpellAPlanOutWithoutARun) {
   EXPECT_EQ(ordeal({"plan", "check", "full.yaml"}).out, jepsen.out);
 }
 
+TEST_F(OrdealRunsSimulated, RunAScenarioByItsFileItsNameOrItsGenerator) {
+  write_all(folder_ / "mine", "{name: mine, steps: [{await: {leader: L}}, {invoke: {at: L, write: 1}}]}");
+  for (const std::string name : {"mine", "split-brain", "theme"}) {
+    const Finished run = ordeal({"run", name, "--seed", "1"});
+    EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
+    EXPECT_TRUE(fs::exists(folder_ / "store" / name / "latest/results.json")) << name;
+  }
+}
+
+TEST_F(OrdealRuns, PreferAPlanToAScenarioOfTheSameName) {
+  write_all(folder_ / "split-brain", "{name: mine, nemesis: {faults: [nonsense]}}");
+  EXPECT_THAT(ordeal({"run", "split-brain"}).err, ::testing::HasSubstr("nonsense"));
+}
+
 TEST_F(OrdealRuns, BeginWithATargetAndAPlanThatAreInOrder) {
   for (const std::string client : {"http", "resp", "lines", "grpc", "cli", "adapter", "maelstrom"}) {
     const Finished init = ordeal({"init", "mine-" + client, "--client", client, "--nodes", "3"});
@@ -177,6 +192,7 @@ TEST_F(OrdealRuns, SayWhatAWordMayBecome) {
       {{""}, "run\t"},
       {{"sc"}, "scenario\t"},
       {{"run", "quick"}, "quickstart\t"},
+      {{"run", "split-b"}, "split-brain\t"},
       {{"run", "x"}, ":files"},
       {{"run", "quickstart", "--se"}, "--seed\t"},
       {{"run", "quickstart", "--seed", ""}, "4711\tshort, 20261218T055709Z"},

@@ -61,7 +61,7 @@ TEST_F(MaelstromNodes, CanBeRestartedIfTheirStateSurvives) {
 
 TEST_F(MaelstromNodes, AreRejectedWithConflictingOrMissingArguments) {
   const std::vector<std::pair<Words, std::string>> table{
-      {{"run"}, "PLAN"},
+      {{"run"}, "TEST"},
       {{"targets", "check"}, "TARGET"},
       {{"run", "quickstart", "-w", "lin-kv"}, "--maelstrom"},
       {{"run", "--maelstrom", node, "-w", "broadcast"}, "txn-list-append"},

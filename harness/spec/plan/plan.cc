@@ -147,8 +147,7 @@ void refuse_other_files(const YamlNode& root, const std::string& file) {
   const std::pair<std::string_view, std::string> others[] = {
       {"binary", "this is a target file, not a plan; refer to it from a plan with target: " + shown},
       {"extends", "this is a target file, not a plan; refer to it from a plan with target: " + shown},
-      {"steps", "this is a scenario, not a plan; run it with: ordeal scenario " +
-                    quotable_path(std::filesystem::path(file).stem())},
+      {"steps", "this is a scenario, not a plan; run it with: ordeal run " + shown},
       {"verdict", "this is the result of a run, not a plan; use plan.yaml in the same directory"},
   };
   for (const auto& [key, what] : others) {
