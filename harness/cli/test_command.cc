@@ -26,6 +26,7 @@
 #include "harness/spec/schema/suggestion.h"
 #include "harness/study/next_step.h"
 #include "harness/text/terminal_text.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -130,7 +131,19 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
   return code;
 }
 
+// Not an error, because released versions accept these command lines.
+void warn_about_unused_flags(const TestFlags& flags, const std::vector<std::string>& names) {
+  const bool is_all = flags.request.format == TestFormat::scenario && names == std::vector<std::string>{"all"};
+  if (!flags.request.without.empty() && !is_all)
+    os::log_warning("--without has no effect, because the test is not `all`");
+  if (!flags.mutants.empty() && !flags.suite.is_matrix) os::log_warning("--mutants has no effect without --matrix");
+  if (flags.suite.jobs > 1 && names.size() == 1 && flags.count == 1 && !is_all && !flags.suite.is_matrix &&
+      !flags.sweeps)
+    os::log_warning("--jobs has no effect on a single run; add --test-count for more runs");
+}
+
 int run_with_summary(const TestFlags& flags) {
+  warn_about_unused_flags(flags, {flags.request.name});
   if (flags.sweeps) throw ConfigError("--sweep: a plan has too many points; use `ordeal run random --sweep`");
   if (flags.suite.is_matrix || flags.count > 1) return run_with_table(flags, {flags.request.name});
   outlive_readers();
@@ -145,6 +158,7 @@ int run_with_summary(const TestFlags& flags) {
 
 int run_scenarios(TestFlags flags, const std::vector<std::string>& names) {
   flags.request.format = TestFormat::scenario;
+  warn_about_unused_flags(flags, names);
   const std::vector<std::string> shipped = shipped_scenarios();
   if (names == std::vector<std::string>{"list"}) {
     for (const std::string& name : shipped)

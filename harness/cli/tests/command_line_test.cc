@@ -89,6 +89,18 @@ TEST_F(OrdealRuns, WarnIfTheWorkingDirectoryHidesTheTargetBesideAPlan) {
   EXPECT_TRUE(contains(ordeal({"plan", "check", "project/plan.yaml"}).err, "not project/mine.yaml"));
 }
 
+TEST_F(OrdealRuns, WarnAboutAFlagWithoutEffect) {
+  const std::pair<Words, std::string> cases[] = {{{"run", "short.yaml", "--without=nonsense"}, "--without"},
+                                                 {{"run", "short.yaml", "--mutants=nonsense"}, "--mutants"},
+                                                 {{"scenario", "split-brain", "--jobs=2"}, "--jobs"},
+                                                 {{"run", "all", "--without=split-brain", "--jobs=2"}, ""},
+                                                 {{"run", "short.yaml", "--test-count=2", "--jobs=2"}, ""}};
+  for (const auto& [words, flag] : cases) {
+    const std::string error = ordeal(with(words, {"--target=unknown"})).err;  // so that nothing runs
+    EXPECT_EQ(contains(error, flag + " has no effect"), !flag.empty()) << error;
+  }
+}
+
 TEST_F(OrdealRuns, SayThatJobsAreSubmittedWhereSlurmIs) {
   const Finished none = ordeal({"campaign", "general", "--engine", "slurm", "--shards", "2"},
                                [] { return ::setenv("PATH", "/nowhere", 1) == 0; });
