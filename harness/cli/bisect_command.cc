@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "harness/campaign/index/indexed_run.h"
+#include "harness/cli/flag_groups.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
@@ -119,6 +120,7 @@ Action declare_bisect(CLI::App& app) {
   app.add_flag("--retarget", flags->retarget, "Choose fault targets again instead of using the recorded nodes");
   add_jobs(app, options.batch.jobs);
   add_store(app, flags->store, "the build logs and failed replays");
+  group_flags(app, "Replays", {"--confidence", "--max-replays", "--recorded", "--retarget", "--jobs"});
   app.footer(
       "Verifies both commits, then runs `git bisect run` in a temporary clone. Skips a commit that does\n"
       "not build, is inconclusive, or only fails in a different way.\n\n"

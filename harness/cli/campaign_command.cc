@@ -7,6 +7,7 @@
 #include "harness/campaign/campaign_request.h"
 #include "harness/campaign/execute_campaign.h"
 #include "harness/campaign/summary/campaign_report.h"
+#include "harness/cli/flag_groups.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
@@ -96,6 +97,10 @@ Action declare_campaign(CLI::App& app) {
                  "Shell command that receives the summary on standard input, also after an error")
       ->type_name("COMMAND");
   app.add_flag("--json", flags->json, "Print the summary as JSON instead of Markdown");
+  group_flags(app, "After the search", {"--explain", "--shrink", "--notify", "--json"});
+  group_flags(app, "Execution", {"--without", "--deterministic", "--real-time", "--built", "--resume"});
+  group_flags(app, "Maelstrom", {"--maelstrom", "--workload"});
+  group_flags(app, "Several machines", {"--shard", "--engine", "--shards", "--sbatch", "--scratch"});
   app.footer(
       "Example: ordeal campaign night --budget 8h --notify 'mail -s ordeal team@example.org'\n"
       "         ordeal campaign general --target ./my-server.yaml --stop-on-failure\n"

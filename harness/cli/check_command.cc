@@ -11,6 +11,7 @@
 #include "checker/pipeline/catalogue.h"
 #include "checker/transactions/consistency.h"
 #include "harness/cli/check_history.h"
+#include "harness/cli/flag_groups.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/subcommands.h"
@@ -160,6 +161,10 @@ Action declare_check(CLI::App& app) {
   app.add_flag("--explain", flags->explain,
                "If the history is linearizable, print a linearization that was verified by replay");
   app.add_option("--svg", flags->svg, "Write a diagram of the violation to FILE")->type_name("FILE");
+  group_flags(app, "Meaning of the history", {"--initial", "--failed-cas", "--keyed", "--nil-reads", "--field"});
+  group_flags(app, "Transactions",
+              {"--linearizable-keys", "--sequential-keys", "--wfr-keys", "--transaction-order", "--total-amount",
+               "--accounts", "--negative-balances"});
   app.footer("Models and their operations (-> marks the result):\n" + models_in_words() +
              "\nA run directory is checked against its own plan, and its reports are regenerated.\n"
              "Ctrl-C stops the check and prints the result so far.\n\n"

@@ -30,33 +30,32 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr const char* set_up_group = "Set up";
-constexpr const char* find_bugs_group = "Find bugs";
+constexpr const char* main_group = "Main commands";
 constexpr const char* study_failure_group = "Study a failure";
 constexpr const char* write_tests_group = "Write tests";
 constexpr const char* other_tasks_group = "Other tasks";
 
 constexpr Subcommand subcommands[] = {
-    {"doctor", "Check which features and faults this machine supports", declare_doctor, set_up_group},
-    {"init", "Create a target file, or CI jobs, for your own system", declare_init, set_up_group},
-    {"targets", "Explain a target file and test it on a cluster", declare_targets, set_up_group},
-    {"run", "Test a cluster under faults and check the history", declare_run, find_bugs_group},
-    {"campaign", "Execute many runs and group their failures", declare_campaign, find_bugs_group},
-    {"scenario", "Run step-by-step test scenarios and check their histories", declare_scenario, find_bugs_group},
-    {"check", "Check a recorded history or run directory", declare_check, find_bugs_group},
+    {"init", "Create a target file, or CI jobs, for your own system", declare_init, main_group},
+    {"targets", "Explain a target file and test it on a cluster", declare_targets, main_group},
+    {"campaign", "Search for bugs with many runs, and group their failures", declare_campaign, main_group},
+    {"run", "Run one plan or scenario, and check its history", declare_run, main_group},
+    {"shrink", "Reduce a failed run to a small plan or scenario", declare_shrink, main_group},
+    {"replay", "Repeat a recorded run and measure how often it fails", declare_replay, main_group},
     {"report", "Regenerate the report of a run, or bundle it for a bug report", declare_report, study_failure_group},
-    {"shrink", "Reduce a failed run to a small plan or scenario", declare_shrink, study_failure_group},
-    {"replay", "Repeat a recorded run and measure how often it fails", declare_replay, study_failure_group},
     {"explain", "Find by experiment what a failure needs", declare_explain, study_failure_group},
     {"bisect", "Find the commit that introduced a failure", declare_bisect, study_failure_group},
     {"serve", "Browse runs and campaigns in a web browser", declare_serve, study_failure_group},
     {"list", "List plans, targets, workloads, faults, scenarios and more", declare_list, write_tests_group},
+    {"scenario", "Run several scenarios, and print a table of their verdicts", declare_scenario, write_tests_group},
     {"plan", "Validate a plan without running it", declare_plan, write_tests_group},
     {"adapter", "Test that an adapter follows the adapter protocol", declare_adapter, write_tests_group},
     {"schema", "Print the JSON Schema of a kind of YAML file", declare_schema, write_tests_group},
+    {"doctor", "Check which features and faults this machine supports", declare_doctor, other_tasks_group},
+    {"check", "Check a recorded history or run directory", declare_check, other_tasks_group},
+    {"convert", "Convert a history to another format, or compress it", declare_convert, other_tasks_group},
     {"compare", "Run one plan on several targets and compare the results", declare_compare, other_tasks_group},
     {"mutants", "Measure how many planted bugs are found, and how fast", declare_mutants, other_tasks_group},
-    {"convert", "Convert a history to another format, or compress it", declare_convert, other_tasks_group},
     {"help", "Print the help of a command", declare_help, other_tasks_group},
     {"complete", "", declare_complete, ""},
     {"execute", "", declare_execute, ""},

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "harness/campaign/mutants/score_builds.h"
+#include "harness/cli/flag_groups.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 
@@ -41,6 +42,7 @@ Action declare_mutants(CLI::App& app) {
       app.add_option("--json", flags->json_file, "Write the scores as JSON to FILE, or to standard output");
   json->type_name("[FILE]")->expected(0, 1);
   add_store(app, flags->store, "the runs that did not pass");
+  group_flags(app, "Choice of builds", {"--tier", "--only", "--binary", "--target", "--no-controls"});
   app.footer(
       "Example: ordeal mutants --tier T1,T2 --budget 60s --json scores.json\n"
       "         ordeal mutants --target ./my-server.yaml --binary bugs/*\n"

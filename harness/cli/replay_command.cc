@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include "harness/cli/flag_groups.h"
 #include "harness/cli/given_path.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
@@ -39,6 +40,8 @@ Action declare_replay(CLI::App& app) {
       ->allow_extra_args(false)
       ->needs(debug);
   add_store(app, flags->store, "the failed replays");
+  group_flags(app, "Bundles", {"--recorded", "--dry-run"});
+  group_flags(app, "Debugging", {"--debug", "--until", "--ex"});
   app.footer(
       "Injects the recorded faults into the same nodes and links at the same times. A fault that was\n"
       "triggered by an event waits for that event again. If the failure depends on which node is the\n"

@@ -12,6 +12,7 @@
 #include "harness/campaign/campaign_request.h"
 #include "harness/campaign/mutants/mutant_directory.h"
 #include "harness/campaign/sweep/run_sweep.h"
+#include "harness/cli/flag_groups.h"
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
@@ -244,6 +245,11 @@ void add_test_flags(CLI::App& app, TestFlags& flags) {
       ->type_name("K/N")
       ->needs("--sweep");
   app.add_flag("--resume", flags.resumes, "Skip what a sweep of this build has already tried")->needs("--sweep");
+  group_flags(app, "Maelstrom", {"--maelstrom", "--workload"});
+  group_flags(app, "Execution", {"--schedule", "--without", "--keep-going", "--calibration", "--jobs"});
+  group_flags(app, "Output", {"--compact", "--store", "--run-dir", "--pcap", "--steps"});
+  group_flags(app, "Mutants", {"--matrix", "--mutants"});
+  group_flags(app, "Sweeps", {"--sweep", "--budget", "--shard", "--resume"});
 }
 
 }  // namespace

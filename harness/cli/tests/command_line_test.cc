@@ -18,7 +18,7 @@ TEST_F(OrdealRuns, NameWhatWasMeantByAWordThatThereIsNot) {
   const std::pair<Words, std::string> cases[] = {
       {{"targets", "check", "short"}, "did you mean ./short.yaml?"},
       {{"rnu", "short.yaml"}, "rnu: ordeal has no such command; did you mean run?"},
-      {{"wibble"}, "wibble: ordeal has no such command; choose from doctor, init, targets, run, "},
+      {{"wibble"}, "wibble: ordeal has no such command; choose from init, targets, campaign, run, "},
       {{"run", "short.yaml", "--sede", "7"}, "--sede: ordeal run has no such flag; did you mean --seed?"},
       {{"run", "short.yaml", "--keep_going"}, "did you mean --keep-going?"},
       {{"run", "short.yaml", "-seed", "7"}, "-seed: ordeal run has no such flag; use --seed"},
@@ -119,6 +119,23 @@ TEST_F(OrdealRuns, WrapTheHelpOfFlagsAndShowTheirDefaults) {
   EXPECT_TRUE(contains(help, "ORDEAL_STORE")) << help;
   std::istringstream lines(help + ordeal({"check", "--help"}).out);
   for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 100U) << line;
+}
+
+TEST_F(OrdealRuns, BeginEachHelpWithFewEntries) {
+  // The first words of the entries below a heading.
+  const auto entries = [&](const Words& command, const std::string& heading) {
+    const std::string help = ordeal(with(command, {"--help"})).out;
+    std::istringstream lines(help.substr(help.find("\n  ", help.find(heading)) + 1));
+    Words names;
+    for (std::string line; std::getline(lines, line) && !line.empty();) {
+      if (line.at(2) != ' ') names.push_back(line.substr(2, line.find(' ', 2) - 2));
+    }
+    return names;
+  };
+  EXPECT_THAT(entries({}, "Main commands"),
+              ::testing::ElementsAre("init", "targets", "campaign", "run", "shrink", "replay"));
+  for (const char* command : {"init", "run", "scenario", "campaign", "shrink", "replay", "check", "bisect", "mutants"})
+    EXPECT_LE(entries({command}, "--help").size(), 8U) << command;
 }
 
 TEST_F(OrdealRuns, AcceptOldNamesOnTheCommandLine) {
