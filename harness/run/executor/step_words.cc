@@ -29,6 +29,14 @@ Expression without_variables(Expression expression, const Bindings& bindings) {
   return expression;
 }
 
+std::vector<Condition> without_variables(std::vector<Condition> conditions, const Bindings& bindings) {
+  for (Condition& condition : conditions) {
+    for (Expression* side : {&condition.left, &condition.right}) *side = without_variables(*side, bindings);
+    condition.alternative = without_variables(condition.alternative, bindings);
+  }
+  return conditions;
+}
+
 std::string request_words(const script::Call& call) {
   if (call.f == "write" && call.value.is_nil()) return "the deletion of key " + call.key;
   if (call.f == "write") return fmt::format("the write of {} to key {}", to_string(call.value), call.key);
@@ -145,11 +153,7 @@ std::string expectation_words(const script::Step& step, const script::Script& sc
 
 Observation decide_in_words(const std::vector<Condition>& conditions, const Bindings& bindings) {
   if (Observation observed = decide(conditions, bindings); observed.holds == true) return observed;
-  std::vector<Condition> resolved = conditions;
-  for (Condition& condition : resolved) {
-    for (Expression* side : {&condition.left, &condition.right}) *side = without_variables(*side, bindings);
-  }
-  Observation observed = decide(resolved, bindings);
+  Observation observed = decide(without_variables(conditions, bindings), bindings);
   boost::replace_all(observed.seen, " = ", " was ");
   if (observed.seen.empty()) observed.seen = "that is false";
   return observed;
