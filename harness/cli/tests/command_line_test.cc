@@ -187,7 +187,8 @@ TEST_F(OrdealRunsOnClusters, SpellAPlanOutWithoutARun) {
 }
 
 TEST_F(OrdealRunsSimulated, RunAScenarioByItsFileItsNameOrItsGenerator) {
-  write_all(folder_ / "mine", "{name: mine, steps: [{await: {leader: L}}, {invoke: {at: L, write: 1}}]}");
+  write_all(folder_ / "mine",
+            "{name: mine, description: A write, steps: [{await: {leader: L}}, {invoke: {at: L, write: 1}}]}");
   for (const std::string name : {"mine", "split-brain", "theme"}) {
     const Finished run = ordeal({"run", name, "--seed", "1"});
     EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
