@@ -62,6 +62,7 @@ nav:
       - reference/aliases.md
   - Results:
       - results/bugs-found.md
+      - results/published-bugs.md
       - results/raft-libraries.md
       - results/production-shapes.md
       - results/other-systems.md
