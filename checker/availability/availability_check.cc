@@ -18,6 +18,7 @@ struct AvailabilityCheck::State {
   LoadConditions conditions;
   ClusterHealth health;
   Topology topology{};
+  std::optional<Group> role_under_test{};
   WriteWaits cluster{conditions, std::nullopt};
   std::map<std::string, WriteWaits> groups{};  // those with recent writes or an outage
   std::unordered_map<Process, WriteWaits*> open_writes{};
@@ -63,16 +64,28 @@ struct AvailabilityCheck::State {
     for (auto& [name, waits] : groups) waits.set_healthy(healthy_nodes(topology.find(name)), name == moved);
   }
 
+  // A role keeps its nodes while the membership changes, but only the voters count toward its quorum.
+  void follow_voters(const Event& event) {
+    const auto voters = affected_by(event).value_or(Affected()).voters;
+    if (!role_under_test || !voters || voters->nodes.empty()) return;
+    role_under_test->members = voters->nodes;
+    role_under_test->quorum = majority_size(voters->nodes.size());
+    topology.update(*role_under_test);
+  }
+
   void observe_harness(const Event& event) {
     cluster.check_wait();
     if (event.f == group_observation) {
       Group group = group_in(event.value);
       group.leader.clear();
+      if (group.is_under_test && group.is_role && role_under_test) return;  // only its leader has changed
+      if (group.is_under_test && group.is_role) role_under_test = group;
       if (const Group* known = topology.find(group.name); known != nullptr && *known == group) return;
       topology.update(group);
       update_health(group.name);
     } else if (health.observe(event)) {
       ++conditions.epoch;
+      follow_voters(event);
       update_health();
       keys.end_streaks();
       conditions.backoff.observe(event);

@@ -145,6 +145,46 @@ TEST(Topology, PlacesAKeyInAnyGroupAndReadsItsOwnEvents) {
   EXPECT_TRUE(by_zlib.contains("123456789"));
 }
 
+TEST(GroupAvailability, CountsOnlyTheVotersOfARoleWhoseMembershipHasChanged) {
+  for (const auto& [voters, verdict] :
+       {std::pair(List{"n1", "n2"}, Verdict::valid), std::pair(List{"n1", "n2", "n3"}, Verdict::unavailable)}) {
+    AvailabilityCheck check({.nodes = {"n1", "n2", "n3"}});
+    Group role{.name = "voter",
+               .members = {"n1", "n2", "n3"},
+               .quorum = 2,
+               .is_role = true,
+               .serves_clients = true,
+               .is_under_test = true};
+    check.observe(group_event(role));
+    check.begin({});
+    check.observe(
+        of_nemesis(1, "membership", {{"id", 1}, {"phase", "injected"}, {"affects", Map{}}, {"voters", voters}}));
+    role.leader = "n1";
+    check.observe(group_event(role));
+    check.observe(injected(2, "kill", 2, Map{{"nodes", List{"n2"}}}));
+    for (int second = 3; second < 30; ++second)
+      check.observe(at(second, {.type = EventType::info, .f = "write", .key = "a", .node = "n1", .error = "timeout"}));
+    EXPECT_EQ(check.finding().verdict == Verdict::unavailable, verdict == Verdict::unavailable) << voters.size();
+  }
+}
+
+TEST(GroupStatusCheck, LetsOnlyANewReplicaStartFromNothing) {
+  for (const auto& [replica, verdict] : {std::pair(7, Verdict::invalid), std::pair(8, Verdict::valid)}) {
+    GroupStatusCheck check;
+    for (const auto& [server, index] : {std::pair(7, 50), std::pair(replica, 5)}) {
+      check.observe(of_nemesis(1, group_status_observation,
+                               {{"group", "A"},
+                                {"node", "n1"},
+                                {"life", 0},
+                                {"server", server},
+                                {"role", "follower"},
+                                {"term", index},
+                                {"applied", index}}));
+    }
+    EXPECT_EQ(check.finding({}).verdict, verdict) << replica;
+  }
+}
+
 TEST(GroupStatusCheck, AllowsOneLeaderPerTermInEachGroup) {
   GroupStatusCheck check;
   for (const Group& group : example_groups()) check.observe(group_event(group));

@@ -147,6 +147,10 @@ struct StatusCheck::State {
         found = nodes.end();
       }
     }
+    if (found != nodes.end() && found->second.last.life == answer.life && found->second.last.server != answer.server) {
+      nodes.erase(found);  // a node with many groups replaces a replica without a restart
+      found = nodes.end();
+    }
     if (found == nodes.end()) {
       nodes.emplace(answer.node, Node{.last = answer, .term_began = answer, .durable = std::nullopt});
     } else if (found->second.last.life == answer.life) {

@@ -64,7 +64,8 @@ std::string recovery_text(const NodeRecovery& node) {
 
 std::unique_ptr<Network> make_network(const SessionOptions& options) {
   if (options.hosts != nullptr) return nullptr;
-  const int count = cluster_size(options.target, options.plan.nodes) + options.plan.spares;
+  const int count =
+      cluster_size(options.target, options.plan.nodes) + added_spares(options.target, options.plan.spares);
   return std::make_unique<Network>(count, loopback_ports(options.target.loopback, count));
 }
 
@@ -130,7 +131,7 @@ std::unique_ptr<NodeProcesses> ClusterSession::make_nodes() {
                                          options_.plan.spares, watch_disks);
   }
   return std::make_unique<NodeProcesses>(target_, network_->nodes(), options_.binary, folder, clock, listeners,
-                                         options_.plan.spares, watch_disks);
+                                         added_spares(target_, options_.plan.spares), watch_disks);
 }
 
 std::unique_ptr<nemesis::Injector> ClusterSession::make_injector() {

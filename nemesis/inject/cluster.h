@@ -32,6 +32,13 @@ struct RunningProgram {
   bool supervised = false;         // something in the node starts it again when it was killed
 };
 
+// What has become of the keys of the group under test.
+enum class GroupFate : std::uint8_t {
+  intact,
+  resized,  // by a split, or by taking over another group
+  merged,   // no node lists the group any more, and another group holds its keys
+};
+
 class Cluster {
  public:
   virtual ~Cluster() = default;
@@ -39,6 +46,7 @@ class Cluster {
   virtual std::vector<Node> nodes() const = 0;                   // n1, n2, ...
   virtual std::optional<Node> leader() const = 0;                // as last observed; nullopt: unknown
   virtual std::vector<Node> members() const { return nodes(); }  // of the group under test, which leader() leads
+  virtual GroupFate fate_of_group() const { return GroupFate::intact; }
   virtual std::map<std::string, GroupView> groups() const { return {}; }  // and roles
   virtual bool stores_data(const Node& /*node*/) const { return true; }
 

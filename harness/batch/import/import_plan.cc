@@ -40,7 +40,7 @@ std::vector<std::string> with_supported_size(std::vector<std::string> overrides,
   const nemesis::Range<int> wanted{plan.nodes, plan.most_nodes.value_or(plan.nodes)};
   const nemesis::Range<int> nodes{supported(wanted.least), supported(wanted.most)};
   if (nodes != wanted && !sets(overrides, "nodes=")) overrides.push_back("nodes=" + plan_text(nodes));
-  const int room = cluster_size(target, target.nodes.most) - nodes.most;
+  const int room = max_spares(target, target.roles.empty() ? nodes.most : target.nodes.most);
   if (plan.spares > room && !sets(overrides, "spares=")) overrides.push_back(fmt::format("spares={}", room));
   return overrides;
 }

@@ -1,6 +1,6 @@
 // Roles, groups and actions, on real clusters of raftd.
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include "harness/cli/testing/ordeal_program.h"
 
@@ -39,6 +39,50 @@ TEST_F(ClusterWithRoles, AGroupThatForgetsItsDataIsNamedAndItsCorrectTwinPasses)
   EXPECT_EQ(broken.exit_code, 1) << broken.out << broken.err;
   EXPECT_TRUE(has_parts(read_all(folder_ / "store/latest/report.html"),
                         {"in group g2 (n1, n2, n3)", "Roles and groups", "slot 2 of 4"}));
+}
+
+TEST_F(ClusterWithRoles, AMemberOfOneGroupIsReplacedWhileTheOtherGroupsKeepTheirs) {
+  const Finished ended = run_steps(
+      "extends: raftd-groups\n",
+      first_write_ +
+          "- member: {remove: F, at: L}\n- invoke: {at: L, write: 2}\n- member: {add: F, at: L}\n"
+          "- await: {caught-up: F, with: L}\n- member: {promote: F, at: L}\n- kill: L\n- await: {leader: M, not: L}\n"
+          "- invoke: {at: M, read: linearizable, sees: 2}\n",
+      "@g1");
+  EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
+  std::string logs;
+  for (const char* node : {"n1", "n2", "n3"}) logs += read_all(folder_ / "store/latest/nodes" / node / "stdout.log");
+  EXPECT_THAT(logs, ::testing::ContainsRegex("shard1 [^ ]+ --id=4 [^\n]*--join ORDEAL_ROLE=shard2 [^ ]+ --id=[123] "));
+}
+
+TEST_F(ClusterWithRoles, ARemovedMemberNeedNotServeOrCatchUp) {
+  const std::string steps = first_write_ + "- member: {remove: F, at: L}\n- invoke: {at: L, write: 2}\n";
+  const std::string voting_role =
+      "extends: raftd\nroles: {voter: {count: 3}, idle: {count: 1, votes: false, stores: false, serves: false, "
+      "command: [sleep, '600'], ready: {command: ['true']}}}\n"
+      "command: [raftd, '--id=${id}', '--cluster=${nodes@voter:{id}={ip}:7100}', '--client-address=${ip}:8100', "
+      "'--data=${data}']\n";
+  for (const std::string& target : {std::string("extends: raftd-groups\n"), voting_role}) {
+    const Finished ended = run_steps(target, steps);
+    EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
+  }
+}
+
+TEST_F(ClusterWithRoles, AGroupMayEndOnlyIfAnotherHoldsItsKeys) {
+  const auto run_with = [this](const std::string& later_groups) {
+    const std::string members = R"("members":["n1","n2","n3"],"leader":"n1","term":1)";
+    return run_steps(
+        "extends: raftd\nmembers: ~\nroles: {store: {count: 3, votes: false}}\ngroup: a\n"
+        "files: {list: '[{\"name\":\"a\",\"from\":\"\",\"commit_index\":1," +
+            members + "}]', later: '[{" + later_groups + "," + members +
+            "}]'}\n"
+            "groups: {list: {command: [cat, list]}, status: [commit_index]}\n"
+            "actions: {merge: {do: [{command: [cp, later, list]}]}}\nelects-within: 5s\n",
+        first_write_ + "- action: {name: merge, nodes: [L, F, G], duration: 2s}\n- invoke: {at: L, write: 2}\n");
+  };
+  const Finished merged = run_with(R"("name":"b","from":"","commit_index":1)");
+  EXPECT_EQ(merged.exit_code, 0) << merged.out << merged.err;
+  EXPECT_NE(run_with(R"("name":"b","from":"x","commit_index":1)").exit_code, 0);
 }
 
 TEST_F(ClusterWithRoles, FaultsAndStepsFindTheNodesOfARole) {

@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 
 #include "harness/cluster/probes/reported_status.h"
+#include "harness/spec/schema/units.h"
 #include "harness/text/json_field.h"
 #include "nemesis/plan/voting_group.h"
 
@@ -83,6 +84,8 @@ std::variant<std::vector<GroupReport>, std::string> parse_group_list(const std::
       return fmt::format("{}: {:.200}", why, text);
     group.quorum = spec.needs_all_members ? group.members.size() : group.members.size() / 2 + 1;
     reports.push_back({group, parse_status(reading, text).value(), claimed_term(*reading.leader, text)});
+    if (const auto replica = parse_decimal<std::int64_t>(as_text(field_of(entry, "replica"))))
+      reports.back().status["id"] = *replica;
   }
   return reports;
 }

@@ -64,6 +64,10 @@ struct GroupWatch::Poller {
                       fmt::format("{}: {}: {}", request.node.node, as_said(request.probe.question), printable(*error)));
     reports[request.node.node] = std::get<0>(std::move(parsed));
     for (const GroupReport& report : reports[request.node.node]) {
+      // Without it, the status check would take a new replica for an old one that has lost its state.
+      if (replaces_replicas && report.status.size() > 1 && !report.status.contains("id"))
+        return void(last_error = fmt::format("{}: with groups.members, the status of {} needs the number `replica`",
+                                             request.node.node, report.group.name));
       note_status(request, report);
       for (const char* field : {"commit_index", "applied_index"}) {
         if (const auto index = parse_decimal<std::int64_t>(as_text(report.status.if_contains(field))))
@@ -110,6 +114,7 @@ struct GroupWatch::Poller {
 
   const Target& target;
   NodeProcesses& cluster;
+  const bool replaces_replicas = target.members && !replica_hosts(target).empty();
   std::map<std::string, std::vector<GroupReport>> reports{};  // by node
   std::map<std::pair<std::string, std::string>, std::pair<std::optional<std::uint64_t>, checker::Value>> previous{};
   std::vector<checker::Event> statuses{};                            // of the last poll
@@ -179,6 +184,7 @@ void GroupWatch::poll() {
   for (auto& [name, group] : groups) {
     group.is_under_test = name == under_test_.name;
     if (group.is_under_test && !group.members.empty()) under_test_.members = group.members;
+    was_resized_ |= group.is_under_test && group.keys != under_test_.keys;
     if (const checker::Group* known = topology_.find(name); known != nullptr && *known == group) continue;
     topology_.update(group);
     if (record_) record_(group_event(group));
@@ -212,6 +218,15 @@ std::exception_ptr GroupWatch::failure() const {
 checker::Group GroupWatch::under_test() const {
   const std::lock_guard lock(mutex_);
   return under_test_;
+}
+
+nemesis::GroupFate GroupWatch::fate() const {
+  const std::lock_guard lock(mutex_);
+  if (!was_resized_) return nemesis::GroupFate::intact;
+  const std::string key = under_test_.keys.place("0");
+  const bool has_successor = under_test_.keys.contains(key) && topology_.holder_of(key) != nullptr;
+  return topology_.find(under_test_.name) == nullptr && has_successor ? nemesis::GroupFate::merged
+                                                                      : nemesis::GroupFate::resized;
 }
 
 std::map<std::string, nemesis::GroupView> GroupWatch::views() const {

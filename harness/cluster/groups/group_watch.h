@@ -12,7 +12,7 @@
 #include "checker/groups/topology.h"
 #include "harness/spec/script/condition.h"
 #include "harness/spec/target/target.h"
-#include "nemesis/plan/cluster_view.h"
+#include "nemesis/inject/cluster.h"
 
 namespace ordeal::harness {
 
@@ -38,6 +38,7 @@ class GroupWatch {
   std::exception_ptr failure() const;  // what ended the thread
 
   checker::Group under_test() const;  // with its latest known members, and the keys that it had at the start
+  nemesis::GroupFate fate() const;
   std::map<std::string, nemesis::GroupView> views() const;
   std::vector<GroupState> listed_groups() const;
   std::vector<checker::Quorum> quorums_of(const std::string& key) const;
@@ -56,6 +57,7 @@ class GroupWatch {
   bool is_stopping_ = false;
   checker::Topology topology_;
   checker::Group under_test_;
+  bool was_resized_ = false;
   std::map<std::string, std::map<std::string, NodeView>> indexes_;  // by group and node
   std::function<void(checker::Event)> record_;
   std::exception_ptr failure_;

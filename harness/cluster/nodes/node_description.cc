@@ -58,14 +58,14 @@ std::vector<NodeVariables> variables_of(const Target& target, const std::vector<
 
 }  // namespace
 
-Target target_of_node(Target target, const NodeVariables& node) {
-  if (!is_supervised(target, node.node)) return target_of_node(target, node.node, "");
+Target target_of_node(Target target, const NodeVariables& node, const JoinedRole& joined) {
+  if (!is_supervised(target, node.node)) return target_of_node(target, node.node, "", joined);
   for (Role& role : target.roles) {
     std::string& program = (role.command.empty() ? target.command : role.command).front();
     if (role.runs_on(node.node) && program.find("${") == std::string::npos)
       program = find_executable(target, program, node.binary);
   }
-  return target_of_node(target, node.node, std::filesystem::read_symlink("/proc/self/exe"));
+  return target_of_node(target, node.node, std::filesystem::read_symlink("/proc/self/exe"), joined);
 }
 
 Target other_version_of(const Target& target) {
@@ -85,7 +85,7 @@ std::vector<std::string> arguments_of(const Target& target, const NodeVariables&
   };
   const bool is_first = !joins && !variables.cluster.empty() && variables.cluster.front().node == variables.node;
   add(is_first ? target.words_of_first : target.words_of_others);
-  if (joins && target.members) add(target.members->join);
+  if (joins && target.members && target.roles.empty()) add(target.members->join);  // a role has them in its command
   return arguments;
 }
 

@@ -55,7 +55,7 @@ std::vector<NodeDescription> describe_nodes(const Target& target, const std::vec
                                             const std::filesystem::path& run_folder, std::size_t spares = 0);
 
 // With this program as the supervisor, and the paths of the roles' programs. Throws ClusterError.
-Target target_of_node(Target target, const NodeVariables& node);
+Target target_of_node(Target target, const NodeVariables& node, const JoinedRole& joined = {});
 
 // The target with the settings of its other version, which it must have.
 Target other_version_of(const Target& target);

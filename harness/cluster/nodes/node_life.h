@@ -50,10 +50,11 @@ struct NodeProcesses::Node {
   bool joining = false;  // it did, and has not been ready since: it may give up while nobody answers it
   bool other = false;    // it starts as the target's other version
   bool spare = false;
-  bool has_started = false;  // in any life
-  std::string pending_step;  // why the setup steps of this start are not complete; empty: they are
-  bool prepared = false;     // what its first start needs has been done
-  pid_t session = 0;         // number of the started process, which leads the session; 0: no process of it is left
+  std::optional<bool> is_member;  // of the group under test, once ordeal has added or retired it
+  bool has_started = false;       // in any life
+  std::string pending_step;       // why the setup steps of this start are not complete; empty: they are
+  bool prepared = false;          // what its first start needs has been done
+  pid_t session = 0;              // number of the started process, which leads the session; 0: no process of it is left
   std::weak_ptr<const os::Process> process{};  // the started process, until its exit is recorded
   bool starting = false;  // true until it is known whether the start succeeded; the process may run already
   bool running = false;

@@ -93,7 +93,18 @@ std::vector<nemesis::Node> NodeProcesses::nodes() const {
 }
 
 std::vector<nemesis::Node> NodeProcesses::members() const {
-  return target_.roles.empty() ? nodes() : group_watch_->under_test().members;
+  if (target_.roles.empty()) return nodes();
+  std::vector<nemesis::Node> names = group_watch_->under_test().members;
+  const std::lock_guard lock(mutex_);
+  for (const auto& node : nodes_) {
+    if (node->is_member == false) std::erase(names, node->name());
+    if (node->is_member == true && std::ranges::count(names, node->name()) == 0) names.push_back(node->name());
+  }
+  return names;
+}
+
+nemesis::GroupFate NodeProcesses::fate_of_group() const {
+  return group_watch_->fate();
 }
 
 std::vector<nemesis::Node> NodeProcesses::serving_nodes() const {
@@ -167,7 +178,7 @@ std::filesystem::path NodeProcesses::hosts_file(const nemesis::Node& node) const
 
 std::optional<std::uint16_t> NodeProcesses::peer_port(const nemesis::Node& node) const {
   const std::string& name = target_.loopback.peer_port;
-  if (name.empty() || node == nemesis::clients_name) return target_.peer_port;
+  if (name.empty() || node == nemesis::clients_name) return peer_port_of(target_, node);
   return at(node).description.variables.ports.at(node).at(name);
 }
 

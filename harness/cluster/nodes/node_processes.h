@@ -111,21 +111,25 @@ class NodeProcesses : public nemesis::Cluster {
 
   // Functions for changes of the membership. Each server number is used only once; the first nodes have 1, 2, ...
   std::vector<nemesis::Node> all_nodes() const;  // including the spares
-  nemesis::Nodes spares() const;
+  nemesis::Nodes spares() const;                 // with roles: the nodes that could join the group under test
+  bool has_left_group(const nemesis::Node& node) const;
   NodeVariables variables(const nemesis::Node& node) const;  // as of its last start; or for its first one
   int new_number() { return next_number_.fetch_add(1); }
   // Kills whatever runs there, empties the data folder, and starts the node as server `number`, with the target's
   // arguments for a server that joins. ${members} are the nodes `beside` and itself. Until it is ready for the first
   // time it may give up: an exit without a crash is expected, since the others may be cut off from it. Throws like
-  // start(). `first`, unless it is empty, becomes the first node in its variables.
+  // start(). `first`, unless it is empty, becomes the first node in its variables. With roles, only the replica of
+  // the group under test becomes a new server; if no role runs that replica, the node is not touched.
   virtual void start_anew(const nemesis::Node& node, int number, const nemesis::Nodes& beside,
                           const nemesis::Node& first);
-  virtual void retire(const nemesis::Node& node);  // kills it; it is a spare from now on
+  // Makes it a spare, and kills it unless it also serves other roles or groups.
+  virtual void retire(const nemesis::Node& node);
   // Notes that the node, which runs on another machine, was started anew there as server `number`, or retired.
   void note_place(const nemesis::Node& node, int number, bool spare);
 
   std::vector<nemesis::Node> nodes() const override;  // without the spares
   std::vector<nemesis::Node> members() const override;
+  nemesis::GroupFate fate_of_group() const override;
   std::map<std::string, nemesis::GroupView> groups() const override;
   bool stores_data(const nemesis::Node& node) const override { return has_duty(target_, node, &Role::stores); }
   std::optional<nemesis::Node> leader() const override { return observer_->leader(); }
@@ -197,7 +201,8 @@ class NodeProcesses : public nemesis::Cluster {
   boost::asio::awaitable<std::string> poll_until_ready(const Node& node, std::chrono::milliseconds pause,
                                                        std::chrono::steady_clock::time_point deadline,
                                                        std::function<bool()> lives);
-  std::uintmax_t empty_data(Node& node);
+  std::uintmax_t empty_data(Node& node, const std::string& directory = "");
+  const Role* replica_role() const;  // of the group under test
   void require_startable(Node& node);
   void watch(Node& node, os::Process process);
   void record_end(Node& node, pid_t pid, int wait_status);

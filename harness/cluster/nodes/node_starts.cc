@@ -61,7 +61,10 @@ void NodeProcesses::launch_one(Node& node) {
     return std::tuple(node.variables, node.joined, node.other, std::exchange(node.prepared, true));
   }();
   if (other && !target_.image) variables.binary = find_executable(target_, other_->binary, variables.binary);
-  const Target target = target_of_node(other ? *other_ : target_, variables);
+  JoinedRole joined_role{joined ? replica_role() : nullptr, description.variables};
+  joined_role.first_variables.binary = variables.binary;
+  joined_role.first_variables.captured = variables.captured;
+  const Target target = target_of_node(other ? *other_ : target_, variables, joined_role);
   std::filesystem::path executable = description.executable;
   std::vector<std::string> arguments;
   if (const auto& container = description.sandbox.container) {

@@ -81,6 +81,8 @@ MemberProgress compare_values(const nemesis::Node& node, const nemesis::Node& re
 
 std::vector<MemberProgress> Executor::await_convergence() const {
   std::vector<MemberProgress> progress = await_group_under_test();
+  if (group_was_merged())
+    progress = {{"the group under test", MemberState::unobservable, "it was merged into another"}};
   std::ranges::move(await_other_groups(), std::back_inserter(progress));
   for (const Role& role : target_.roles) {
     const bool replicates = role.votes ? role.nodes.size() > 1 : role.stores && !target_.groups;
@@ -177,6 +179,7 @@ std::vector<MemberProgress> Executor::await_indexes(const nemesis::Nodes& member
   nemesis::Nodes responded;  // only a member's first response raises the goals, which must not keep moving
   const auto write = [this] { return try_write(); };
   return await_members(timeout, write, [&] {
+    if (group_was_merged()) return std::vector<MemberProgress>(members.size(), {"", MemberState::unobservable, ""});
     std::map<std::string, NodeView> views;
     if (!fields.empty()) views = environment_.status.query(members, /*status=*/true, /*metrics=*/false);
     for (const auto& [node, view] : views) {

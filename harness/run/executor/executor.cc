@@ -9,6 +9,7 @@
 #include "harness/record/logs/log_tail.h"
 #include "harness/run/executor/step_words.h"
 #include "harness/spec/plan/nemesis_section.h"
+#include "harness/spec/script/names.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/pace.h"
@@ -29,8 +30,12 @@ Executor::Executor(const script::Script& script, const Target& target, Context c
           {.status = [this](const nemesis::Nodes& nodes) { return environment_.status.query(nodes, true, false); },
            .traffic = std::move(context.traffic),
            .now = [this] { return now() - run_start_; }}) {
-  for (const nemesis::Node& node : node_names(cluster_size(target, script.settings.nodes) + script.settings.spares))
+  const int size = cluster_size(target, script.settings.nodes);
+  for (const nemesis::Node& node : node_names(size + added_spares(target, script.settings.spares)))
     bindings_.nodes[node] = node;
+  int number = 0;
+  for (const nemesis::Node& spare : environment_.control.spares())
+    bindings_.nodes[script::spare_name(++number)] = spare;
   bindings_.nodes.emplace(nemesis::clients_name, nemesis::clients_name);
 }
 
@@ -38,9 +43,11 @@ bool Executor::run(Duration time_limit) {
   const Time began = now();
   startup_looks_like_installation_ = all_members_logged(snapshot_install_activity);
   for (std::span<const script::Step> rest = script_.steps; !rest.empty(); rest = rest.subspan(1)) {
-    if (now() - began > time_limit) {
+    const bool has_no_group = script_.is_search() && group_was_merged();
+    if (now() - began > time_limit || has_no_group) {
       // A directed test proves nothing without its last steps, whereas a search can end anywhere.
-      const StepOutcome outcome{script_.is_search() ? StepEnd::skipped : StepEnd::missed, "the time limit was reached"};
+      const StepOutcome outcome{script_.is_search() ? StepEnd::skipped : StepEnd::missed,
+                                has_no_group ? merged_note : "the time limit was reached"};
       const script::Step remainder{.action = {}, .text = fmt::format("the steps from line {}", rest.front().line)};
       environment_.recorder.record(step_event(as_recorded(remainder, outcome)));
       environment_.log(fmt::format("skipping {}: {}", remainder.text, outcome.detail));
@@ -99,17 +106,32 @@ StepOutcome Executor::outcome_of(const script::Step& step) {
     background_faults_[named_faults_.at(inject->name)] = &step;
   }
   const bool is_tolerated = !script_.strict || (script_.exploratory && outcome.end == StepEnd::missed);
+  if (outcome.failed() && script_.is_search() && outcome.end != StepEnd::violated && group_was_merged())
+    return {StepEnd::skipped, merged_note};
   if (outcome.failed() && is_tolerated) return tolerate(step, outcome);
   if (std::holds_alternative<script::CompareState>(step.action)) return outcome;  // it holds on any course
   if (outcome.end == StepEnd::violated && (!on_course_ || background_fault_was_missed())) {
     return {StepEnd::skipped, "an earlier step missed its state, so this invariant does not apply"};
   }
-  if (outcome.end == StepEnd::violated && target_.groups && environment_.cluster.members() != first_members_)
-    return {StepEnd::unexpected, outcome.detail + "; this proves nothing, because the members of the group changed"};
+  if (outcome.end == StepEnd::violated && group_has_changed())
+    return {StepEnd::unexpected,
+            outcome.detail + "; this proves nothing, because the members or keys of the group changed"};
   if (outcome.end == StepEnd::violated && script::relies_on_inferred_leader(script_, target_)) {
     return {StepEnd::unexpected, outcome.detail + "; this proves nothing, because the leader was only inferred"};
   }
   return outcome.end == StepEnd::timed_out && !must_end() ? probe_service(step, outcome.detail) : outcome;
+}
+
+// Whether the system has changed the group in a way that the script does not know. The lists may take a moment to show
+// it.
+bool Executor::group_has_changed() const {
+  const auto differs = [this] {
+    const nemesis::Nodes known =
+        faults_.roster().voters.value_or(nemesis::Nodes(first_members_.begin(), first_members_.end()));
+    return Observation{.holds =
+                           voters() != known || environment_.cluster.fate_of_group() != nemesis::GroupFate::intact};
+  };
+  return target_.groups && poll(2s, differs).holds == true;
 }
 
 // Binds the names of a step beforehand, so that later steps can use them even if it fails.
@@ -154,7 +176,7 @@ void Executor::finish() {
   }
   doubtful_.merge(attempted_);
   // A server that may or may not be a member is removed for certain, or the recovery would wait for it.
-  for (const nemesis::Node& node : nemesis::Nodes(doubtful_)) {
+  for (const nemesis::Node& node : group_was_merged() ? nemesis::Nodes() : doubtful_) {
     const script::ChangeMember removal{
         .kind = script::ChangeMember::Kind::remove, .node = node, .at = node, .within = 20s};
     // A removed server may exit before the others know that its removal is committed. They then need its vote once

@@ -158,6 +158,9 @@ class Executor {
   bool reports_state_hash(const nemesis::Node& node) const;
 
   Time now() const { return environment_.scheduler.now(); }
+  bool group_was_merged() const { return environment_.cluster.fate_of_group() == nemesis::GroupFate::merged; }
+  bool group_has_changed() const;
+  static constexpr const char* merged_note = "the group under test was merged into another group";
   bool must_end() const { return supervise_() != RunState::running; }
   const nemesis::Node& node(const std::string& name) const { return bindings_.nodes.at(name); }
   nemesis::Nodes nodes(const script::Names& names) const;

@@ -27,9 +27,7 @@ constexpr Addition additions[]{
     {R"(transfer: {http: "http://${ip}:PORT/PATH", body: "${member.id}"})",
      [](Target& target) { target.transfer = target.transfer.value_or(ChangeRequest()); }},
     {"members: {list: ..., add: ..., remove: ...}",
-     [](Target& target) {
-       if (target.roles.empty()) target.members = target.members.value_or(MemberRequests());
-     }},
+     [](Target& target) { target.members = target.members.value_or(MemberRequests()); }},
     {"activities: {snapshot-save: LOGGED TEXT, snapshot-install: LOGGED TEXT}",
      [](Target& target) { target.activities.insert({{snapshot_save_activity, ""}, {snapshot_install_activity, ""}}); }},
     {"knobs: {snapshots: {usual: [], often: [FLAG=100]}}", [](Target& target) { target.knobs["snapshots"]["often"]; }},

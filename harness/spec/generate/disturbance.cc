@@ -74,8 +74,8 @@ std::vector<Disturbance> disturbances_at(const nemesis::Event& point, const scri
   for (const Disturbance::Kind kind : kinds_that_suit(point)) {
     if (kind == Disturbance::Kind::request && !capabilities.can(Capability::send_requests)) continue;
     if (kind == Disturbance::Kind::transfer && voters.size() < 2) continue;
-    if (kind == Disturbance::Kind::removal && std::ssize(voters) <= std::max(2, capabilities.target.nodes.least))
-      continue;
+    const int fewest = capabilities.target.roles.empty() ? std::max(2, capabilities.target.nodes.least) : 2;
+    if (kind == Disturbance::Kind::removal && std::ssize(voters) <= fewest) continue;
     if (std::ranges::all_of(faults_of({kind, point}, voters, 1s), is_offered)) all.push_back({kind, point});
   }
   return all;

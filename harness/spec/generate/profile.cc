@@ -123,7 +123,7 @@ class ProfileChooser {
   Profile choose_for_sweep() && {
     profile_.is_swept = true;
     settings_.nodes = std::clamp(3, target_.nodes.least, target_.nodes.most);
-    if (focuses_on({membership_change})) settings_.spares = std::min(1, target_.nodes.most - settings_.nodes);
+    if (focuses_on({membership_change})) settings_.spares = std::min(1, max_spares(target_, settings_.nodes));
     scale_.entries = 16;
     // After a partition, the entries that wait in a connection would make a rejection or a snapshot unnecessary.
     const bool kills = focuses_on({restart, catch_up, snapshot_transfer}) && capabilities_.can({nemesis::KillSpec{}});
@@ -150,9 +150,10 @@ class ProfileChooser {
     settings_.nodes = std::clamp(nodes, target_.nodes.least, target_.nodes.most);
     profile_.changes_members = capabilities_.can(nemesis::Ability::members) &&
                                (focuses_on({membership_change}) || one_in(profile_.is_storm ? 2 : 4));
-    if (profile_.changes_members) settings_.spares = std::min(2, target_.nodes.most - settings_.nodes);
+    if (profile_.changes_members) settings_.spares = std::min(2, max_spares(target_, settings_.nodes));
     const bool shrinks = nodes < 3 || one_in(focuses_on({membership_change}) || profile_.is_storm ? 2 : 4);
     profile_.min_voters = shrinks && target_.nodes.least == 1 ? 1 : 3;
+    if (!target_.roles.empty() && (shrinks || settings_.spares == 0)) profile_.min_voters = 2;
   }
 
   void choose_state_of_several_messages() {

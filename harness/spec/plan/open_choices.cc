@@ -161,8 +161,9 @@ void draw_swarm(Plan& plan, const Capabilities& capabilities) {
   const Target& target = capabilities.target;
   std::vector<nemesis::FaultSpec> possible =
       nemesis::all_faults({plan.duration, plan.nodes, plan.spares, names_of_programs(target)});
+  fit_membership_to_group(possible, target);
   std::erase_if(possible, [&](const nemesis::FaultSpec& fault) { return !capabilities.can(fault); });
-  const bool leases = !capabilities.can(Capability::send_requests) ||
+  const bool leases = target.always_reads_by_lease || !capabilities.can(Capability::send_requests) ||
                       reads_by_leases(plan.workload, target);  // test commands may use any mode
   for (nemesis::FaultSpec& fault : possible) {
     auto* clock = std::get_if<nemesis::ClockSpec>(&fault.what);
@@ -187,6 +188,18 @@ std::map<std::string, std::string> draw_knobs(const Knobs& knobs, nemesis::Draw&
     drawn[knob] = fast ? "fast" : any->first;
   }
   return drawn;
+}
+
+void fit_membership_to_group(std::vector<nemesis::FaultSpec>& faults, const Target& target) {
+  if (target.roles.empty()) return;
+  const int size = target.nodes.least;
+  for (nemesis::FaultSpec& fault : faults) {
+    auto* membership = std::get_if<nemesis::MembershipSpec>(&fault.what);
+    if (membership == nullptr) continue;
+    membership->least_voters = std::clamp(size - 1, 1, membership->least_voters);
+    if (size - 2 < membership->least_voters && membership->kinds.size() > 1)
+      std::erase(membership->kinds, nemesis::MembershipKind::remove_two);
+  }
 }
 
 void draw_open_choices(Plan& plan, const Capabilities& capabilities) {

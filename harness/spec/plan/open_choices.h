@@ -24,4 +24,7 @@ std::map<std::string, std::string> draw_knobs(const Knobs& knobs, nemesis::Draw&
 // knob or choice that the target's file does not have.
 Target with_knobs(Target target, const Plan& plan, const std::string& plan_file);
 
+// A plan's `nodes` are the whole cluster, but with roles its membership faults change a group, which may be smaller.
+void fit_membership_to_group(std::vector<nemesis::FaultSpec>& faults, const Target& target);
+
 }  // namespace ordeal::harness

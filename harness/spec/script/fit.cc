@@ -73,6 +73,7 @@ Fit fit(Script& script, const Capabilities& capabilities, Optional optional) {
   const Plan& settings = script.settings;
   Fit result;
   leave_out_optional(script.settings, capabilities, optional, result);
+  fit_membership_to_group(script.settings.nemesis.faults, target);
   const auto add = [&](const Lack& lack, const char* setting, const std::string& text) {
     if (std::ranges::count(result.obstacles, text, &Obstacle::text) == 0)
       result.obstacles.push_back({lack, setting, text});

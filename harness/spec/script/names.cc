@@ -154,6 +154,11 @@ std::vector<std::string*> node_references(Step& step) {
 Scope::Scope(const Plan& settings) : defined_{{Name::Kind::variable, std::string(now_note)}} {
   for (const std::string& node : node_names(settings.nodes + settings.spares))
     defined_.insert({Name::Kind::node, node});
+  for (int number = 1; number <= settings.spares; ++number) defined_.insert({Name::Kind::node, spare_name(number)});
+}
+
+std::string spare_name(int number) {
+  return fmt::format("spare{}", number);
 }
 
 std::optional<NameError> Scope::check(const Step& step, const StepNames& names) const {

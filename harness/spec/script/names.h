@@ -32,6 +32,9 @@ StepNames names_in(const Step& step);
 // The fields of the step that refer to a node, except for those within conditions and expressions.
 std::vector<std::string*> node_references(Step& step);
 
+// "spare1". With roles, only the run knows which nodes are the spares, so a script cannot name them as n4, n5, ...
+std::string spare_name(int number);
+
 struct NameError {
   std::string name;
   std::string message;

@@ -47,6 +47,14 @@ bool uses_names(const Target& target) {
   return configures(target, "{host}");
 }
 
+bool knows_peer_ports(const Target& target) {
+  const auto has_port = [&](const Role& role) {
+    return std::ranges::all_of(role.nodes,
+                               [&](const std::string& node) { return peer_port_of(target, node).has_value(); });
+  };
+  return target.roles.empty() ? target.peer_port.has_value() : std::ranges::all_of(target.roles, has_port);
+}
+
 bool affects_clients(const nemesis::FaultSpec& fault) {
   const auto* partition = std::get_if<nemesis::PartitionSpec>(&fault.what);
   const auto* packets = std::get_if<nemesis::PacketsSpec>(&fault.what);
@@ -70,7 +78,7 @@ const AbilityRow& row_of(Ability ability) {
        "members.promote", "add the request that promotes a learner, or remove this kind from the plan"},
       {Ability::other_version, [](const Target& target) { return target.upgrade.has_value(); }, "upgrade",
        "describe the other version, such as upgrade: {extra-args: [--new]}"},
-      {Ability::peer_port, [](const Target& target) { return target.peer_port.has_value(); }, "peer-port",
+      {Ability::peer_port, knows_peer_ports, "peer-port",
        "add the TCP port that the nodes use to communicate with each other"},
       {Ability::names, uses_names, "{host}",
        "make the nodes address each other by host name, such as --peers=${peers:{host}:7100} (see the target "
@@ -176,7 +184,7 @@ std::string_view missing_for(nemesis::EventKind event, const Target& target) {
       target.is_volatile)
     return "storage: disk";
   if (event == EventKind::behind && target.status_path.empty()) return "status";
-  return event == EventKind::append && !target.peer_port ? "peer-port" : "";
+  return event == EventKind::append && !knows_peer_ports(target) ? "peer-port" : "";
 }
 
 std::string_view key_that_needs_sandbox(const Target& target) {
@@ -367,13 +375,15 @@ std::optional<Lack> Capabilities::lack_of(const LoadNeed& load) const {
 
 std::optional<Lack> Capabilities::lack_of(const SizeNeed& size) const {
   const auto [nodes, spares] = size;
-  if (nodes >= target.nodes.least && nodes + spares <= target.nodes.most) return std::nullopt;
+  if (nodes >= target.nodes.least && nodes <= target.nodes.most && spares <= max_spares(target, nodes))
+    return std::nullopt;
+  const std::string later = spares > 0 ? fmt::format(", and {} to add later", spares) : "";
   if (!target.roles.empty())
-    return Lack{.reason = fmt::format("target {} has {} nodes and tests a group of {}, but the run needs a group of {}",
-                                      target.name, cluster_size(target, 0), plan_text(target.nodes), nodes + spares)};
+    return Lack{.reason =
+                    fmt::format("target {} has {} nodes and tests a group of {}, but the run needs a group of {}{}",
+                                target.name, cluster_size(target, 0), plan_text(target.nodes), nodes, later)};
   return Lack{.reason = fmt::format("target {} declares `nodes: {}`, but the run needs {}{}", target.name,
-                                    plan_text(target.nodes), nodes,
-                                    spares > 0 ? fmt::format(", and {} to add later", spares) : "")};
+                                    plan_text(target.nodes), nodes, later)};
 }
 
 std::optional<Lack> Capabilities::lack_of(const ClientBehaviors& behaviors) const {

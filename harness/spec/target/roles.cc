@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <set>
 
 #include "harness/spec/target/target.h"
@@ -28,9 +29,41 @@ int cluster_size(const Target& target, int without_roles) {
   return nodes.empty() ? without_roles : static_cast<int>(nodes.size());
 }
 
+const Role* role_of_group(const Target& target, const std::string& group) {
+  const auto role = std::ranges::find(target.roles, group, &Role::group);
+  return group.empty() || role == target.roles.end() ? find_role(target, group) : &*role;
+}
+
+std::vector<std::string> replica_hosts(const Target& target) {
+  if (!tests_listed_group(target)) return {};
+  std::set<std::string> nodes;
+  for (const Role& role : target.roles) {
+    if (!role.group.empty()) return {};
+    if (target.groups->role.empty() ? role.stores && !role.votes : role.name == target.groups->role)
+      nodes.insert(role.nodes.begin(), role.nodes.end());
+  }
+  return {nodes.begin(), nodes.end()};
+}
+
+int max_spares(const Target& target, int nodes) {
+  const auto room = target.roles.empty() ? target.nodes.most : std::ssize(replica_hosts(target));
+  return std::max(0, static_cast<int>(room) - nodes);
+}
+
+int added_spares(const Target& target, int spares) {
+  return target.roles.empty() ? spares : 0;
+}
+
 bool has_duty(const Target& target, const std::string& node, bool Role::* duty) {
   return target.roles.empty() ||
          std::ranges::any_of(target.roles, [&](const Role& role) { return role.*duty && role.runs_on(node); });
+}
+
+std::optional<std::uint16_t> peer_port_of(const Target& target, const std::string& node) {
+  for (const Role& role : target.roles) {
+    if (role.peer_port && role.runs_on(node)) return role.peer_port;
+  }
+  return target.peer_port;
 }
 
 bool is_supervised(const Target& target, const std::string& node) {
@@ -47,7 +80,7 @@ std::vector<OwnImage> own_images(const Target& target) {
   return images;
 }
 
-Target target_of_node(Target target, const std::string& node, const std::string& ordeal) {
+Target target_of_node(Target target, const std::string& node, const std::string& ordeal, const JoinedRole& joined) {
   if (target.roles.empty()) return target;
   const auto append = [](auto& to, const auto& more) { to.insert(to.end(), more.begin(), more.end()); };
   const bool supervised = is_supervised(target, node);
@@ -55,15 +88,23 @@ Target target_of_node(Target target, const std::string& node, const std::string&
   if (supervised) command = {ordeal, "supervise"};
   for (const Role& role : target.roles) {
     if (!role.runs_on(node)) continue;
-    if (supervised) command.push_back(std::string(role_assignment) + role.name);
-    if (role.restarts_on_exit) command.emplace_back(restart_assignment);
+    const bool joins = joined.role != nullptr && joined.role->name == role.name;
+    std::vector<std::string> own;
+    if (supervised) own.push_back(std::string(role_assignment) + role.name);
+    if (role.restarts_on_exit) own.emplace_back(restart_assignment);
     for (const auto& [name, value] : role.environment) {
-      if (supervised) command.push_back(fmt::format("{}={}", name, value));
+      if (supervised) own.push_back(fmt::format("{}={}", name, value));
       if (!supervised) target.environment[name] = value;
     }
-    append(command, role.command.empty() ? target.command : role.command);
+    append(own, role.command.empty() ? target.command : role.command);
     if (role.command.empty())
-      append(command, node == role.nodes.front() ? target.words_of_first : target.words_of_others);
+      append(own, node == role.nodes.front() && !joins ? target.words_of_first : target.words_of_others);
+    if (joins) append(own, target.members->join);
+    if (joined.role != nullptr && !joins) {
+      own = substitute(own, joined.first_variables);
+      for (std::string& argument : own) boost::replace_all(argument, "${", "${$}{");  // the caller substitutes again
+    }
+    append(command, own);
     append(target.files, role.files);
     if (role.image) {
       target.binary = role.image->path;

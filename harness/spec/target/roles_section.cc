@@ -79,10 +79,15 @@ void describe_role(Keys& keys, Role& role, Target& target) {
            {.by_default = "the target's"});
   keys.reject_key_if(role.endpoint.find("://") != std::string::npos,
                      "a role uses the scheme of the target's endpoint; remove the scheme here");
+  keys.add("peer-port", role.peer_port, an_integer(1, 65535), "TCP port for traffic between the nodes of this role",
+           {.by_default = "the target's"});
   keys.add("votes", role.votes, a_boolean(), "Whether the nodes of this role form one consensus group");
   keys.add("stores", role.stores, a_boolean(), "Whether the role keeps data in `${data}`");
   keys.reject_key_if(role.votes && !role.stores, "a role that votes must store its vote; add votes: false");
   keys.add("serves", role.serves, a_boolean(), "Whether clients connect to this role");
+  keys.add("group", role.group, a_string(), "Listed group of which this role is one [member](#membership) per node");
+  keys.add("data", role.data, a_string(), "Directory in `${data}` that is emptied when this role becomes a new member");
+  keys.reject_key_if(!RE2::FullMatch(role.data, R"(\w[\w.-]*)"), "expected the name of a directory, such as shard0");
 
   Target own;
   own.ready = target.ready;
@@ -135,6 +140,8 @@ void describe_groups(Keys& keys, GroupsSpec& groups, const Target& target) {
            "[Status fields](target.md#status) that a member reports in `list`");
   keys.add("transfer", groups.transfer, a_section<ChangeRequest>(describe_change),
            "[Leadership transfer](target.md#leadership-transfer) within `${group}`");
+  keys.add("members", groups.members, a_section<MemberRequests>(describe_members),
+           "[Membership](#membership) requests for `${group}`");
 }
 
 void read_roles(const Setting& map, const ValueType<Role>& type, Target& target) {
@@ -161,6 +168,7 @@ void read_roles(const Setting& map, const ValueType<Role>& type, Target& target)
 void test_listed_group(Target& target, const GroupsSpec& groups) {
   target.nodes = groups.sizes;
   target.transfer = groups.transfer;
+  target.members = groups.members;
   target.leader = {.question = groups.list, .field = "leader", .equals = "${node}", .term_field = "term"};
   if (groups.status_fields.empty()) return;
   target.status_path = "/";
@@ -168,18 +176,44 @@ void test_listed_group(Target& target, const GroupsSpec& groups) {
   for (const std::string& field : groups.status_fields) target.status_reading->fields[field].field = field;
 }
 
-// The top-level `leader`, `status`, `metrics` and `transfer` describe the first role that votes.
+// A node that runs anything besides the replica must outlive its removal, and must keep its other data.
+void require_replaceable_members(const Setting& blamed, const Target& target) {
+  if (!target.members) return;
+  bool shares_nodes = tests_listed_group(target);
+  for (const Role& role : target.roles) {
+    const bool is_replica = tests_listed_group(target) ? !role.group.empty() : role.name == target.group;
+    const auto is_shared = [&](const std::string& node) { return is_supervised(target, node); };
+    if (!is_replica || std::ranges::none_of(role.nodes, is_shared)) continue;
+    shares_nodes = true;
+    if (role.data.empty())
+      refuse(blamed, fmt::format("the role {} shares its nodes, so members needs to know its directory; add data to "
+                                 "the role, or add `members: ~` if members is inherited",
+                                 role.name));
+  }
+  const MemberRequests& members = *target.members;
+  if (shares_nodes && (members.starts_before_add || members.removed_ends || members.removed_rejoins))
+    refuse(blamed,
+           "members that share their nodes with other roles or groups need add, `start: after-add` and "
+           "`removed: runs`");
+}
+
+// The top-level `leader`, `status`, `metrics`, `transfer` and `members` describe the first role that votes.
 void choose_group_under_test(const Setting& blamed, Target& target) {
   const auto first = std::ranges::find_if(target.roles, &Role::votes);
   const bool has_voters = first != target.roles.end();
   if (!has_voters && !target.groups)
     refuse(blamed, "no role votes; remove votes: false from one of them, or add groups");
+  if (!has_voters && target.members)
+    refuse(blamed,
+           "members describes a role that votes, and no role does; move it to groups.members, or add "
+           "`members: ~` if it is inherited");
   if (has_voters && !first->leader) first->leader = target.leader;
   if (target.group.empty() && !target.groups) target.group = first->name;
   if (!has_voters || target.group != first->name) {
     target.status_path = target.metrics_path = "";
     target.status_reading.reset();
     target.transfer.reset();
+    target.members.reset();
   }
   if (tests_listed_group(target)) return test_listed_group(target, *target.groups);
   const Role& role = require_role(blamed, target.group, target);
@@ -203,9 +237,6 @@ void describe_topology(Keys& keys, Target& target) {
   const auto role = a_section<Role>([&](Keys& inner, Role& value) { describe_role(inner, value, target); });
   const Given roles = keys.add("roles", map_shape(role), "[Roles](topology.md#roles), if the nodes are not all alike");
   if (roles) {
-    keys.reject_key_if(
-        keys.has("members"),
-        "cannot be combined with membership changes; remove members, or add `members: ~` if it is inherited");
     keys.reject({"nodes"}, "the roles determine the number of nodes; set nodes: ~ in the file with the roles");
     read_roles(*roles, role, target);
   } else {
@@ -224,7 +255,9 @@ void describe_topology(Keys& keys, Target& target) {
     if (const YamlNode* name = find(keys.find("setup")->node.items.at(i), "role"))
       require_role({*name, "setup.role"}, name->text, target);
   }
-  if (roles) choose_group_under_test(group ? *group : *roles, target);
+  if (!roles) return;
+  choose_group_under_test(group ? *group : *roles, target);
+  require_replaceable_members(*roles, target);
 }
 
 }  // namespace ordeal::harness

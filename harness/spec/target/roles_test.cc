@@ -16,6 +16,12 @@ Target target_with_topology(const std::string& topology) {
       "t.yaml");
 }
 
+std::string member_requests(const std::string& more = "") {
+  return "{list: {command: [ls], id: id, node: {field: node, equals: '${member.node}'}}, add: {command: [ls]}, "
+         "remove: {command: [ls]}" +
+         more + "}";
+}
+
 TEST(Roles, AContradictoryTopologyIsRejectedWithItsLine) {
   const std::string voters = "roles:\n  a: {count: 3}\n";
   const std::pair<std::string, std::string> cases[]{
@@ -37,6 +43,14 @@ TEST(Roles, AContradictoryTopologyIsRejectedWithItsLine) {
       {"roles: {a: {count: 3}, b: {count: 3}}\n\ngroup: b", "has no leader probe"},
       {"\n\nroles: {a: {count: 3, serves: false}}", "no role serves clients"},
       {"\n\nroles: {a: {count: 3, votes: false}}", "no role votes"},
+      {"members: " + member_requests() + "\n\nroles: {a: {count: 3}, b: {nodes: a, votes: false}}",
+       "add data to the role"},
+      {"members: " + member_requests() + "\ngroups: {list: {command: [ls]}}\nroles: {a: {count: 3, votes: false}}",
+       "move it to groups.members"},
+      {"groups: {list: {command: [ls]}, members: " + member_requests(", removed: exits") +
+           "}\n\nroles: {a: {count: 3}}",
+       "`removed: runs`"},
+      {voters + "  b: {count: 1, data: ../x}", "expected the name of a directory"},
       {"\n\ngroups: {list: {command: [ls]}}", "requires roles"}};
   for (const auto& one : cases) {
     EXPECT_THAT([&] { target_with_topology(one.first); },
@@ -57,6 +71,36 @@ TEST(Roles, EachNodeRunsTheCommandsOfItsRoles) {
   EXPECT_EQ(target_of_node(target, "n4", "o").environment.at("X"), "y");
   EXPECT_FALSE(has_duty(target, "n2", &Role::serves));
   EXPECT_TRUE(has_duty(target, "n3", &Role::serves));
+}
+
+TEST(Roles, OnlyTheRoleThatJoinsBecomesANewServer) {
+  const Target target = target_with_topology(
+      "members: " + member_requests(", join: [--join]") +
+      "\nfirst-node-args: [--first]\n"
+      "roles: {a: {count: 3, data: a}, b: {nodes: a, votes: false, command: [proxy, '${id}', '${$}{x}']}}");
+  const Target own = target_of_node(target, "n1", "o", {&target.roles.front(), {.node = "n1", .id = 1}});
+  EXPECT_THAT(
+      substitute(own.command, NodeVariables{.node = "n1", .id = 4}),
+      ::testing::ElementsAre("o", "supervise", "ORDEAL_ROLE=a", "db", "--join", "ORDEAL_ROLE=b", "proxy", "1", "${x}"));
+}
+
+TEST(Roles, TheSparesOfAListedGroupAreTheOtherNodesThatCanHostIt) {
+  const std::string groups = "groups: {list: {command: [ls]}, role: b, members: " + member_requests() + "}\n";
+  const std::pair<std::string, int> cases[]{
+      {groups + "roles: {a: {count: 3}, b: {count: 5, votes: false}}", 2},
+      {groups + "roles: {a: {count: 3}, b: {count: 5, votes: false}}\ngroup: a", 0},
+      {groups + "roles: {a: {count: 3}, b: {count: 5, votes: false, group: g}}", 0}};
+  for (const auto& [topology, spares] : cases)
+    EXPECT_EQ(max_spares(target_with_topology(topology), 3), spares) << topology;
+}
+
+TEST(Roles, EachRoleMayHaveItsOwnPeerPort) {
+  const std::string roles = "roles: {a: {count: 3, peer-port: 2380}, b: {count: 1, votes: false}}";
+  EXPECT_FALSE(Capabilities(target_with_topology(roles)).can(nemesis::Ability::peer_port));
+  const Target target = target_with_topology(roles + "\npeer-port: 20160");
+  EXPECT_TRUE(Capabilities(target).can(nemesis::Ability::peer_port));
+  EXPECT_EQ(peer_port_of(target, "n3"), 2380);
+  EXPECT_EQ(peer_port_of(target, "n4"), 20160);
 }
 
 TEST(Roles, ANodeListCanBeLimitedToARoleEvenInAPattern) {

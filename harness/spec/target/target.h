@@ -145,6 +145,7 @@ struct Target {
   std::optional<Calibration> calibration{};  // nullopt: still to be measured
   nemesis::Range<int> nodes{1, 250};         // the cluster sizes that work, including spares
   bool is_volatile = false;                  // it keeps nothing on disk, so no node may ever be restarted
+  bool always_reads_by_lease = false;        // whatever the read mode
   std::vector<std::string> unsupported_workloads{}, unsupported_faults{};
   Limits limits{};
   std::string build{};  // the file or directory that identifies the build; empty: derived from the command

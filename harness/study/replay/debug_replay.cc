@@ -20,8 +20,8 @@ namespace ordeal::harness {
 namespace {
 
 int debugged_node_number(const RecordedRun& run, const DebugOptions& options) {
-  const std::vector<std::string> nodes =
-      node_names(cluster_size(run.test.target.target, run.test.settings().nodes) + run.test.settings().spares);
+  const std::vector<std::string> nodes = node_names(cluster_size(run.test.target.target, run.test.settings().nodes) +
+                                                    added_spares(run.test.target.target, run.test.settings().spares));
   const auto found = std::ranges::find(nodes, options.node);
   if (found == nodes.end())
     throw ConfigError(

@@ -105,7 +105,7 @@ class FaultTester {
       report({TestStatus::failed, "faults", failure->text, failure->requests});
       return observations_;
     }
-    const int nodes = static_cast<int>(cluster_.nodes().size());
+    const int nodes = static_cast<int>(cluster_.members().size());
     const std::vector<FaultTest> at_leader = fault_tests(check_.target, nodes, NodeChoice::leader),
                                  at_any_node = fault_tests(check_.target, nodes, NodeChoice::one);
     for (std::size_t index = 0; index < at_leader.size(); ++index) {

@@ -128,7 +128,7 @@ TargetTestResult check_action(const Target& target, NodeProcesses& cluster, cons
 
 TargetTestResult check_member_list(const Target& target, NodeProcesses& cluster) {
   if (!target.members) return undefined_probe("members");
-  const nemesis::Node node = cluster.leader().value_or(cluster.nodes().front());
+  const nemesis::Node node = cluster.leader().value_or(cluster.members().front());
   const auto failure = [&](const std::string& text) -> TargetTestResult {
     return {TestStatus::failed, "members", text, {send_traced(cluster.question(node, target.members->list.question))}};
   };
@@ -140,8 +140,9 @@ TargetTestResult check_member_list(const Target& target, NodeProcesses& cluster)
   }
   if (names.empty()) names.emplace_back("no member that matches a node");
   const std::string text = fmt::format("{} lists {}", node, fmt::join(names, ", "));
-  if (members->size() == cluster.nodes().size()) return {TestStatus::passed, "members", text};
-  return failure(fmt::format("{}, but the cluster size is {}; see `members.list.node`", text, cluster.nodes().size()));
+  if (members->size() == cluster.members().size()) return {TestStatus::passed, "members", text};
+  return failure(
+      fmt::format("{}, but the cluster size is {}; see `members.list.node`", text, cluster.members().size()));
 }
 
 }  // namespace ordeal::harness

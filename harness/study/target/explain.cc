@@ -6,6 +6,7 @@
 
 #include "harness/cluster/commands/test_template.h"
 #include "harness/cluster/probes/node_probe.h"
+#include "harness/spec/target/capabilities.h"
 
 namespace ordeal::harness {
 
@@ -96,8 +97,14 @@ std::string upgrade_text(const Target& target) {
 }
 
 std::string faults_text(const Target& target) {
-  std::string text = line("peers", target.peer_port ? fmt::format("connect to TCP port {}", *target.peer_port)
-                                                    : "`peer-port` is not defined; faults cannot use `scope: peers`");
+  std::vector<std::string> peer_ports;
+  for (const Role& role : target.roles) {
+    if (role.peer_port) peer_ports.push_back(fmt::format("{} ({})", *role.peer_port, role.name));
+  }
+  if (target.peer_port) peer_ports.push_back(std::to_string(*target.peer_port));
+  std::string text = line("peers", Capabilities(target).can(nemesis::Ability::peer_port)
+                                       ? fmt::format("connect to TCP port {}", fmt::join(peer_ports, " or "))
+                                       : "`peer-port` is not defined; faults cannot use `scope: peers`");
   for (const auto& [name, ports] : target.loopback.ports)
     text += line("loopback", fmt::format("each node has its own {} port: {}, ...", name, fmt::join(ports, ", ")));
   text += line("members", target.members ? fmt::format("can be listed, added, removed{}",

@@ -71,7 +71,7 @@ Reconfiguration::Progress MembershipInjector::run(Reconfiguration& change, milli
     const bool had_deposed = progress.deposed_leader;
     change.advance(cluster_.leader());
     if (progress.deposed_leader && !had_deposed) deadline = steady_clock::now() + within;
-    if (progress.done || steady_clock::now() >= deadline) break;
+    if (progress.done || steady_clock::now() >= deadline || cluster_.fate_of_group() == GroupFate::merged) break;
   }
   for (const auto& [node, disturbance] : roster_.disturbed) {
     if (disturbance.original.empty() && roster_.removed.contains(node)) control_.retire(node);  // a spare again
@@ -150,7 +150,7 @@ std::optional<std::string> MembershipInjector::settle(milliseconds within) {
     std::this_thread::sleep_until(roster_.open_requests.extract(node).mapped().expected_by);
     progress = run(change, within);
   }
-  if (progress.done) return std::nullopt;
+  if (progress.done || cluster_.fate_of_group() == GroupFate::merged) return std::nullopt;
   for (const auto& [node, started] : roster_.joining) {
     if (!progress.members.empty() && find_member(progress.members, node) == nullptr) roster_.removed.insert(node);
   }

@@ -2,6 +2,7 @@
 // configurations is healthy. Elsewhere it is attempted once, and completed after the faults have healed.
 
 #include "harness/spec/generate/episodes/generator.h"
+#include "harness/spec/script/names.h"
 
 namespace ordeal::harness::generate {
 
@@ -52,7 +53,10 @@ void Generator::add_server(bool may_reuse_address) {
   const bool has_spare = std::cmp_less(started, profile_.settings.nodes + profile_.settings.spares);
   const bool reuses = may_reuse_address && !removed_.empty() && !(has_spare && one_in(3));
   if (!is_healthy || !learners_.empty() || voters_.size() >= 5 || !(has_spare || reuses)) return;
-  complete(Change::add, suspect_ = reuses ? random_.one_of(removed_) : 'n' + std::to_string(started + 1));
+  const int number = static_cast<int>(started) + 1;
+  const std::string spare =
+      target_.roles.empty() ? 'n' + std::to_string(number) : script::spare_name(number - profile_.settings.nodes);
+  complete(Change::add, suspect_ = reuses ? random_.one_of(removed_) : spare);
   has_new_member_ = true;
 }
 
