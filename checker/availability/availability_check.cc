@@ -64,13 +64,16 @@ struct AvailabilityCheck::State {
     for (auto& [name, waits] : groups) waits.set_healthy(healthy_nodes(topology.find(name)), name == moved);
   }
 
-  // A role keeps its nodes while the membership changes, but only the voters count toward its quorum.
+  // A role keeps its nodes while the membership changes, but only the voters count toward its quorum. If clients reach
+  // it through another role, their requests may all end at a node that does not vote, so nothing is demanded then.
   void follow_voters(const Event& event) {
     const auto voters = affected_by(event).value_or(Affected()).voters;
     if (!role_under_test || !voters || voters->nodes.empty()) return;
-    role_under_test->members = voters->nodes;
-    role_under_test->quorum = majority_size(voters->nodes.size());
-    topology.update(*role_under_test);
+    Group role = *role_under_test;
+    const bool may_miss_voters = !role.serves_clients && voters->nodes.size() < role.members.size();
+    role.members = voters->nodes;
+    role.quorum = may_miss_voters ? role.members.size() + 1 : majority_size(role.members.size());
+    topology.update(role);
   }
 
   void observe_harness(const Event& event) {

@@ -145,26 +145,30 @@ TEST(Topology, PlacesAKeyInAnyGroupAndReadsItsOwnEvents) {
   EXPECT_TRUE(by_zlib.contains("123456789"));
 }
 
-TEST(GroupAvailability, CountsOnlyTheVotersOfARoleWhoseMembershipHasChanged) {
-  for (const auto& [voters, verdict] :
-       {std::pair(List{"n1", "n2"}, Verdict::valid), std::pair(List{"n1", "n2", "n3"}, Verdict::unavailable)}) {
+TEST(GroupAvailability, CountsOnlyTheVotersOfARoleAndDemandsNothingOfAGatewayToOtherNodes) {
+  const std::tuple<List, const char*, bool, bool> cases[]{{{"n1", "n2"}, "n2", true, false},
+                                                          {{"n1", "n2"}, "n3", true, true},
+                                                          {{"n1", "n2"}, "n3", false, false},
+                                                          {{"n1", "n2", "n3"}, "n2", false, true}};
+  for (const auto& [voters, killed, serves, is_outage] : cases) {
     AvailabilityCheck check({.nodes = {"n1", "n2", "n3"}});
     Group role{.name = "voter",
                .members = {"n1", "n2", "n3"},
                .quorum = 2,
                .is_role = true,
-               .serves_clients = true,
+               .serves_clients = serves,
                .is_under_test = true};
     check.observe(group_event(role));
+    check.observe(group_event({.name = "gateway", .members = {"n4"}, .is_role = true, .serves_clients = true}));
     check.begin({});
     check.observe(
         of_nemesis(1, "membership", {{"id", 1}, {"phase", "injected"}, {"affects", Map{}}, {"voters", voters}}));
     role.leader = "n1";
     check.observe(group_event(role));
-    check.observe(injected(2, "kill", 2, Map{{"nodes", List{"n2"}}}));
+    check.observe(injected(2, "kill", 2, Map{{"nodes", List{killed}}}));
     for (int second = 3; second < 30; ++second)
-      check.observe(at(second, {.type = EventType::info, .f = "write", .key = "a", .node = "n1", .error = "timeout"}));
-    EXPECT_EQ(check.finding().verdict == Verdict::unavailable, verdict == Verdict::unavailable) << voters.size();
+      check.observe(at(second, {.type = EventType::info, .f = "write", .key = "a", .node = "n4", .error = "timeout"}));
+    EXPECT_EQ(check.finding().verdict == Verdict::unavailable, is_outage) << voters.size() << killed << serves;
   }
 }
 

@@ -56,7 +56,8 @@ TEST_F(ClusterWithRoles, AMemberOfOneGroupIsReplacedWhileTheOtherGroupsKeepTheir
 }
 
 TEST_F(ClusterWithRoles, ARemovedMemberNeedNotServeOrCatchUp) {
-  const std::string steps = first_write_ + "- member: {remove: F, at: L}\n- invoke: {at: L, write: 2}\n";
+  const std::string steps =
+      first_write_ + "- bulk: {at: L, writes: 20}\n- member: {remove: F, at: L}\n- invoke: {at: L, write: 2}\n";
   const std::string voting_role =
       "extends: raftd\nroles: {voter: {count: 3}, idle: {count: 1, votes: false, stores: false, serves: false, "
       "command: [sleep, '600'], ready: {command: ['true']}}}\n"

@@ -32,12 +32,6 @@ nemesis::Nodes NodeProcesses::spares() const {
   return names;
 }
 
-bool NodeProcesses::has_left_group(const nemesis::Node& name) const {
-  const Node& node = at(name);
-  const std::lock_guard lock(mutex_);
-  return node.is_member == false;
-}
-
 const Role* NodeProcesses::replica_role() const {
   return role_of_group(target_, group_watch_->under_test().name);
 }

@@ -109,7 +109,11 @@ nemesis::GroupFate NodeProcesses::fate_of_group() const {
 
 std::vector<nemesis::Node> NodeProcesses::serving_nodes() const {
   std::vector<nemesis::Node> names = nodes();
-  std::erase_if(names, [this](const nemesis::Node& node) { return !has_duty(target_, node, &Role::serves); });
+  // A removed server that shares its node keeps running, and rejects the keys of its former group.
+  const nemesis::Nodes removed = replica_role() != nullptr ? spares() : nemesis::Nodes();
+  std::erase_if(names, [&](const nemesis::Node& node) {
+    return !has_duty(target_, node, &Role::serves) || removed.contains(node);
+  });
   return names;
 }
 

@@ -112,7 +112,6 @@ class NodeProcesses : public nemesis::Cluster {
   // Functions for changes of the membership. Each server number is used only once; the first nodes have 1, 2, ...
   std::vector<nemesis::Node> all_nodes() const;  // including the spares
   nemesis::Nodes spares() const;                 // with roles: the nodes that could join the group under test
-  bool has_left_group(const nemesis::Node& node) const;
   NodeVariables variables(const nemesis::Node& node) const;  // as of its last start; or for its first one
   int new_number() { return next_number_.fetch_add(1); }
   // Kills whatever runs there, empties the data folder, and starts the node as server `number`, with the target's

@@ -69,6 +69,9 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   const auto majority = [&] {
     const std::vector<checker::Quorum> others = clients_.other_quorums();
     if (!others.empty() && (!dropped.empty() || !are_healthy(others))) return nemesis::Nodes();
+    // A gateway may keep sending requests to a learner or a removed member.
+    const Role* role = find_role(target_, target_.group);
+    if (role != nullptr && !role->serves && voters().size() < role->nodes.size()) return nemesis::Nodes();
     // However the undecided changes end, the voters are among these nodes.
     const bool all_are_healthy = !has_active_fault() && faults_.damaged().empty() && faults_.roster().joining.empty() &&
                                  std::ranges::includes(environment_.cluster.running(), possible_voters);

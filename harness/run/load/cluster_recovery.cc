@@ -48,7 +48,6 @@ RecoveryReport await_recovery_of(NodeProcesses& cluster, AskOptions options, con
   }
   for (NodeRecovery& node : report.nodes) {
     if (!node.after && refuses(cluster, node.node, 0ms)) node.excused = refusal;  // it gave up only later
-    if (!node.after && !node.ended && cluster.has_left_group(node.node)) node.excused = "it was removed from its group";
   }
   for (const nemesis::Node& node : refusing) {
     report.nodes.push_back({.node = node, .after = {}, .attempts = 0, .last_error = {}, .excused = refusal});
