@@ -83,6 +83,17 @@ INSTANTIATE_TEST_SUITE_P(Plans, ShippedTargets, testing::ValuesIn(shipped_plans)
   return name;
 });
 
+TEST_F(OrdealRunsOnClusters, TikvPassesItsCheckAndItsTwinWithALongLeaseServesAStaleRead) {
+  if (!find_binary("tikv-server", "/usr/sbin")) GTEST_SKIP() << "tikv-server is not on PATH";
+  const Finished check = ordeal({"targets", "check", "tikv"});
+  EXPECT_EQ(check.exit_code, 0) << check.out << check.err;
+  const std::string scenario = ORDEAL_CONFIGS + std::string("/targets/tikv/lease-minority-leader-minority.yaml");
+  for (const auto& [target, exit_code] : {std::pair("tikv", 0), std::pair("tikv-long-lease", 1)}) {
+    const Finished run = ordeal({"run", scenario, "--target", target});
+    EXPECT_EQ(run.exit_code, exit_code) << run.out << run.err;
+  }
+}
+
 TEST_F(OrdealRunsOnClusters, CheckATargetThatIsStartedAndProbedByCommands) {
   if (!find_binary("ovsdb-server", "/usr/sbin")) GTEST_SKIP() << "ovsdb-server is not installed";
   const Finished check = ordeal({"targets", "check", "ovsdb", "--nodes", "3"});
