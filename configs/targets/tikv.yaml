@@ -118,9 +118,7 @@ knobs:
   log-files: {usual: [], small: {environment: {LOG_FILE: 64KiB, LOG_PURGE: 256KiB}}}
   appends: {usual: [], asynchronous: {environment: {IO_THREADS: "1"}}}
   idle-regions: {usual: [], hibernate: {environment: {HIBERNATE: "true"}}}
-activities:
-  snapshot-install: begin to apply snapshot
-  snapshot-save: scan snapshot
+activities: {snapshot-install: begin to apply snapshot}  # A leader makes a snapshot only to send it.
 election-timeout: 1s
 elects-within: 30s
 client: adapter

@@ -40,7 +40,8 @@ bool is_word(std::string_view text) {
 bool is_node(std::string_view name) {
   if (!is_word(name)) return false;
   if (name[0] >= 'A' && name[0] <= 'Z') return true;
-  return name.size() > 1 && name[0] == 'n' && name.find_first_not_of("0123456789", 1) == std::string_view::npos;
+  const std::size_t number = name.starts_with("spare") ? 5 : name.starts_with('n') ? 1 : name.size();
+  return name.size() > number && name.find_first_not_of("0123456789", number) == std::string_view::npos;
 }
 
 std::variant<Operand, Mistake> parse_operand(const std::string& word) {

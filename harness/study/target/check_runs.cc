@@ -61,8 +61,7 @@ TargetTestResult check_test_commands(const TargetCheck& check) {
   return result;
 }
 
-std::string check_determinism(const TargetCheck& check) {
-  constexpr std::chrono::seconds timeout(30);
+std::string check_determinism(const TargetCheck& check, std::chrono::seconds timeout) {
   const auto is_late = [end = std::chrono::steady_clock::now() + timeout] {
     return std::chrono::steady_clock::now() > end;
   };

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <string>
 
 #include "harness/study/target/check_target.h"
@@ -10,6 +11,7 @@
 namespace ordeal::harness {
 
 TargetTestResult check_test_commands(const TargetCheck& check);  // only for a target with `test`
-std::string check_determinism(const TargetCheck& check);         // compares two simulations; a sentence for the user
+// Compares two simulations, and returns a sentence for the user.
+std::string check_determinism(const TargetCheck& check, std::chrono::seconds timeout);
 
 }  // namespace ordeal::harness

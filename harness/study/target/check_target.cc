@@ -158,6 +158,7 @@ int check_target(const TargetCheck& check) {
     std::fflush(stdout);
     return result.status == TestStatus::failed;
   };
+  const auto began = steady_clock::now();
   const int code = run_in_guarded_sandbox(
       [&] {
         bool failed = false;
@@ -184,7 +185,10 @@ int check_target(const TargetCheck& check) {
   if (code != 0) return code;
   if (!sends_requests(check.target) && print(check_test_commands(check)))
     return static_cast<int>(ExitCode::harness_failure);
-  if (check.faults) fmt::print("{}\n", for_terminal(check_determinism(check)));
+  // A system that is slow in real time is slow in the simulator too.
+  const auto timeout =
+      std::max(std::chrono::seconds(30), 4 * std::chrono::ceil<std::chrono::seconds>(steady_clock::now() - began));
+  if (check.faults) fmt::print("{}\n", for_terminal(check_determinism(check, timeout)));
   std::vector<std::string> skipped;
   std::istringstream labels(skipped_file.read_at(0, skipped_file.size()));
   for (std::string label; std::getline(labels, label);) skipped.push_back(label);
