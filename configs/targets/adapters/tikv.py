@@ -9,6 +9,7 @@ Usage: tikv.py
 import contextvars
 import string
 import sys
+import threading
 import time
 from dataclasses import dataclass
 from typing import Any, Callable
@@ -78,7 +79,10 @@ class Cluster:
         self.nodes: dict[int, str] = {}  # by store ID
         self.main_region = 0
         self.unused_regions: set[int] = set()
-        self.replicas: dict[str, list[Replica]] = {}  # by node
+        self.replicas: dict[str, list[Replica]] = {}  # by node, like the following
+        self.refreshing: dict[str, threading.Lock] = {}
+        self.refreshed_at: dict[str, float] = {}
+        self.scanned_at: dict[str, float] = {}
 
     def store_id(self, node: str) -> int:
         return next(store for store, name in self.nodes.items() if name == node)
@@ -97,10 +101,24 @@ class Cluster:
         return replica if node in replica.peers and not replica.is_unused else None
 
     def refresh(self, node: str, deadline: float) -> list[Replica]:
-        regions = integers(call_method(f"{self.hosts[node]}:20160", deadline, "debugpb.Debug/GetAllRegionsInStore", {}))
-        used = [region for region in regions if region not in self.unused_regions]
-        self.replicas[node] = found = [one for region in used if (one := self.fetch(node, region, deadline))]
-        return found
+        """Callers that wait together share one result, so that probes cannot pile up at a slow store."""
+        called_at, lock = time.monotonic(), self.refreshing.setdefault(node, threading.Lock())
+        if not lock.acquire(timeout=max(0.0, deadline - called_at)):
+            raise TimeoutError()
+        try:
+            known, began = self.replicas.get(node), time.monotonic()
+            if known is not None and self.refreshed_at[node] >= called_at:
+                return known
+            regions = [one.id for one in known or []]
+            if known is None or began > self.scanned_at[node] + 1:  # finds new replicas
+                address = f"{self.hosts[node]}:20160"
+                stored = integers(call_method(address, deadline, "debugpb.Debug/GetAllRegionsInStore", {}))
+                regions, self.scanned_at[node] = [one for one in stored if one not in self.unused_regions], began
+            found = [one for region in regions if (one := self.fetch(node, region, deadline))]
+            self.refreshed_at[node], self.replicas[node] = began, found
+            return found
+        finally:
+            lock.release()
 
     def latest(self, matches: Callable[[Replica], bool]) -> Replica | None:
         known = [one for replicas in list(self.replicas.values()) for one in replicas if matches(one)]
@@ -238,6 +256,7 @@ def create_regions(deadline: float) -> str:
         cluster.nodes[cluster.call(node, deadline, "debugpb.Debug/GetStoreInfo", {})[1]] = node
     if not cluster.main_region:
         cluster.main_region = cluster.ask_pd(deadline, "/region/key/" + PREFIX)["id"]
+    cluster.replicas.clear()
     for node in cluster.hosts:
         cluster.refresh(node, deadline)
     main = region_named(MAIN)
