@@ -78,9 +78,12 @@ TEST(Roles, OnlyTheRoleThatJoinsBecomesANewServer) {
       "members: " + member_requests(", join: [--join]") +
       "\nfirst-node-args: [--first]\n"
       "roles: {a: {count: 3, data: a}, b: {nodes: a, votes: false, command: [proxy, '${id}', '${$}{x}']}}");
-  const Target own = target_of_node(target, "n1", "o", {&target.roles.front(), {.node = "n1", .id = 1}});
+  NodeVariables variables;
+  variables.id = 1;
+  const Target own = target_of_node(target, "n1", "o", {&target.roles.front(), variables});
+  variables.id = 4;
   EXPECT_THAT(
-      substitute(own.command, NodeVariables{.node = "n1", .id = 4}),
+      substitute(own.command, variables),
       ::testing::ElementsAre("o", "supervise", "ORDEAL_ROLE=a", "db", "--join", "ORDEAL_ROLE=b", "proxy", "1", "${x}"));
 }
 
