@@ -6,7 +6,8 @@ from typing import Any
 from ordeal_adapter import Connection, Refused
 
 FETCH, DESCRIBE_QUORUM, ADD_VOTER, REMOVE_VOTER = 1, 55, 80, 81
-METADATA_TOPIC = b"\x02\x13__cluster_metadata\x02"  # one topic with one partition, whose fields follow
+# One topic with one partition, whose fields follow.
+TOPIC_BY_NAME, TOPIC_BY_ID = b"\x02\x13__cluster_metadata\x02", b"\x02" + bytes(15) + b"\x01\x02"
 NULL, NO_TAGS = b"\0", b"\0"
 
 
@@ -35,15 +36,15 @@ def request(endpoint: str, deadline: float, key: int, version: int, body: bytes)
         return Reader(connection.receive(struct.unpack(">i", connection.receive(4))[0])[5:])
 
 
-def partition_request(endpoint: str, deadline: float, key: int, version: int, body: bytes) -> Reader:
-    """Returns the response from the error code of the metadata partition on."""
-    response = request(endpoint, deadline, key, version, body)
-    response.seek(response.getvalue().index(METADATA_TOPIC) + len(METADATA_TOPIC) + 4)
+def first_partition(response: Reader, topic: bytes) -> Reader:
+    """Skips to the error code of the topic's partition."""
+    response.seek(response.getvalue().index(topic) + len(topic) + 4)
     return response
 
 
 def describe_quorum(endpoint: str, deadline: float, version: int) -> Reader:
-    return partition_request(endpoint, deadline, DESCRIBE_QUORUM, version, METADATA_TOPIC + bytes(4) + NO_TAGS * 2)
+    body = TOPIC_BY_NAME + bytes(4) + NO_TAGS * 2
+    return first_partition(request(endpoint, deadline, DESCRIBE_QUORUM, version, body), TOPIC_BY_NAME)
 
 
 def leadership(endpoint: str, deadline: float) -> dict[str, int]:
@@ -56,9 +57,9 @@ def status(endpoint: str, deadline: float) -> dict[str, Any]:
     """A follower reveals its epoch only by rejecting a fetch from an older one, in the tagged field CurrentLeader."""
     if leads := leadership(endpoint, deadline):
         return {"role": "leader", "epoch": leads["epoch"]}
-    body = (struct.pack(">iiiibii", -1, 0, 0, 1, 0, 0, -1) + METADATA_TOPIC +
-            struct.pack(">iiqiqi", 0, -1, 0, 0, -1, 1) + NO_TAGS * 2 + b"\x01" + text(""))
-    tags = partition_request(endpoint, deadline, FETCH, 12, body).read()
+    body = (struct.pack(">iiiibii", -1, 0, 0, 1, 0, 0, -1) + TOPIC_BY_ID +
+            struct.pack(">iiqiqi", 0, 0, 0, 0, -1, 1) + NO_TAGS * 2 + b"\x01" + text(""))
+    tags = first_partition(request(endpoint, deadline, FETCH, 13, body), TOPIC_BY_ID).read()
     _before, field, after = tags.rpartition(b"\x01\x01\x09")  # one tagged field: number 1, of nine bytes
     if not field:
         raise Refused("no-epoch")
