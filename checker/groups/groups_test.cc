@@ -167,7 +167,9 @@ TEST(GroupAvailability, CountsOnlyTheVotersOfARoleAndDemandsNothingOfAGatewayToO
     check.observe(group_event(role));
     check.observe(injected(2, "kill", 2, Map{{"nodes", List{killed}}}));
     for (int second = 3; second < 30; ++second)
-      check.observe(at(second, {.type = EventType::info, .f = "write", .key = "a", .node = "n4", .error = "timeout"}));
+      check.observe(
+          at(second,
+             {.type = EventType::info, .f = "write", .key = "a", .node = serves ? "n1" : "n4", .error = "timeout"}));
     EXPECT_EQ(check.finding().verdict == Verdict::unavailable, is_outage) << voters.size() << killed << serves;
   }
 }

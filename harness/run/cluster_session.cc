@@ -274,7 +274,7 @@ void ClusterSession::await_majority(const workloads::Operation& probe, checker::
 void ClusterSession::tell(const NodeRecovery& node) {
   recorder_.record(recovery_event(node));
   if (sends_requests(target_) || node.excused.empty()) say(recovery_text(node));
-  if (!has_duty(target_, node.node, &Role::serves)) return;
+  if (std::ranges::count(cluster_.serving_nodes(), node.node) == 0) return;
   if (node.after || (!node.excused.empty() && !cluster_.processes(node.node).empty()))
     recovered_.push_back({.node = node.node, .address = cluster_.endpoint(node.node)});
 }

@@ -91,7 +91,8 @@ class Schemas(unittest.TestCase):
     def test_accept_every_shipped_file(self) -> None:
         kinds = {"configs": "plan", "mutants": "plan", "targets": "target", "scenarios": "scenario",
                  "etcd": "scenario", "kafka": "scenario", "nats": "scenario", "rheakv": "scenario",
-                 "seaweedfs": "target", "zookeeper": "scenario", "campaigns": "campaign", "bugs": "scenario"}
+                 "seaweedfs": "target", "tikv": "scenario", "zookeeper": "scenario", "campaigns": "campaign",
+                 "bugs": "scenario"}
         files = {file: "target" if file.name == "target.yaml" else kinds[file.parent.name]
                  for file in ROOT.glob("configs/**/*.yaml")
                  if file.parent.name != "templates"}  # `ordeal init` completes those

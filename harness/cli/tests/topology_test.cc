@@ -56,8 +56,9 @@ TEST_F(ClusterWithRoles, AMemberOfOneGroupIsReplacedWhileTheOtherGroupsKeepTheir
 }
 
 TEST_F(ClusterWithRoles, ARemovedMemberNeedNotServeOrCatchUp) {
-  const std::string steps =
-      first_write_ + "- bulk: {at: L, writes: 20}\n- member: {remove: F, at: L}\n- invoke: {at: L, write: 2}\n";
+  const std::string steps = first_write_ +
+                            "- bulk: {at: L, writes: 20}\n- member: {remove: L, at: L}\n"
+                            "- await: {leader: M, not: L}\n- invoke: {at: M, write: 2}\n";
   const std::string voting_role =
       "extends: raftd\nroles: {voter: {count: 3}, idle: {count: 1, votes: false, stores: false, serves: false, "
       "command: [sleep, '600'], ready: {command: ['true']}}}\n"
@@ -69,7 +70,17 @@ TEST_F(ClusterWithRoles, ARemovedMemberNeedNotServeOrCatchUp) {
   }
 }
 
-TEST_F(ClusterWithRoles, AGroupMayEndOnlyIfAnotherHoldsItsKeys) {
+TEST_F(ClusterWithRoles, ARoleMustNameAListedGroupAndADirectoryThatExists) {
+  for (const auto& [role, error] :
+       {std::pair("group: g9", "names the group g9"), std::pair("data: one", "no such directory")}) {
+    const Finished ended = run_steps(
+        std::string("extends: raftd-groups\nready: {tcp: '${ip}:8100', within: 3s}\nroles: {shard1: {") + role + "}}\n",
+        first_write_);
+    EXPECT_TRUE(contains(ended.out + ended.err, error)) << ended.out << ended.err;
+  }
+}
+
+TEST_F(ClusterWithRoles, AGroupEndsByAMergeOnlyIfAnotherHoldsItsKeys) {
   const auto run_with = [this](const std::string& later_groups) {
     const std::string members = R"("members":["n1","n2","n3"],"leader":"n1","term":1)";
     return run_steps(
@@ -83,7 +94,9 @@ TEST_F(ClusterWithRoles, AGroupMayEndOnlyIfAnotherHoldsItsKeys) {
   };
   const Finished merged = run_with(R"("name":"b","from":"","commit_index":1)");
   EXPECT_EQ(merged.exit_code, 0) << merged.out << merged.err;
-  EXPECT_NE(run_with(R"("name":"b","from":"x","commit_index":1)").exit_code, 0);
+  EXPECT_TRUE(contains(merged.out + merged.err, "it was merged into another")) << merged.out << merged.err;
+  const Finished vanished = run_with(R"("name":"b","from":"x","commit_index":1)");
+  EXPECT_FALSE(contains(vanished.out + vanished.err, "merged")) << vanished.out << vanished.err;
 }
 
 TEST_F(ClusterWithRoles, FaultsAndStepsFindTheNodesOfARole) {

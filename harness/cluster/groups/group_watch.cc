@@ -165,6 +165,12 @@ std::string GroupWatch::choose_group() {
       candidates.push_back(&group);
   }
   if (target_.groups && listed.empty()) return "the nodes list no group with members";
+  for (const Role& role : target_.roles) {
+    if (const checker::Group* own = topology_.find(role.group); !role.group.empty() && (own == nullptr || own->is_role))
+      return fmt::format("the role {} names the group {}, but the nodes list{:.400}", role.name, role.group, listed);
+    if (!role.data.empty() && !is_directory(poller_->cluster.data_folder(role.nodes.front()) / role.data))
+      return fmt::format("the role {} has `data: {}`, but ${{data}} has no such directory", role.name, role.data);
+  }
   if (!target_.group.empty() && topology_.find(target_.group) == nullptr)
     return fmt::format("there is no group named {}; the nodes list{:.400}", target_.group, listed);
   if (candidates.empty())

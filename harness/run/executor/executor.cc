@@ -106,8 +106,8 @@ StepOutcome Executor::outcome_of(const script::Step& step) {
     background_faults_[named_faults_.at(inject->name)] = &step;
   }
   const bool is_tolerated = !script_.strict || (script_.exploratory && outcome.end == StepEnd::missed);
-  if (outcome.failed() && script_.is_search() && outcome.end != StepEnd::violated && group_was_merged())
-    return {StepEnd::skipped, merged_note};
+  if (outcome.failed() && outcome.end != StepEnd::violated && group_was_merged())
+    return {script_.is_search() ? StepEnd::skipped : StepEnd::missed, outcome.detail + "; " + merged_note};
   if (outcome.failed() && is_tolerated) return tolerate(step, outcome);
   if (std::holds_alternative<script::CompareState>(step.action)) return outcome;  // it holds on any course
   if (outcome.end == StepEnd::violated && (!on_course_ || background_fault_was_missed())) {

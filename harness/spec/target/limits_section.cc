@@ -116,7 +116,7 @@ void describe_limits(Keys& keys, Target& target) {
            "[How much resources may grow](#growth-allowances)");
   keys.add("storage", target.is_volatile, a_choice("storage", {{"disk", false}, {"memory", true}}),
            "With `memory`, the system [keeps nothing on disk](#limits)");
-  keys.add("leases", target.always_reads_by_lease, a_choice("use of leases", {{"on-request", false}, {"always", true}}),
+  keys.add("leases", target.always_reads_by_lease, a_choice("lease policy", {{"on-request", false}, {"always", true}}),
            "With `always`, reads in every mode may rely on a lease, so generated tests change only wall clocks");
   keys.add_section("unsupported", bound_to(describe_unsupported, target), "[What the system cannot do](#limits)");
   keys.add_section("limits", bound_to(describe_sizes, target),

@@ -86,8 +86,14 @@ void describe_role(Keys& keys, Role& role, Target& target) {
   keys.reject_key_if(role.votes && !role.stores, "a role that votes must store its vote; add votes: false");
   keys.add("serves", role.serves, a_boolean(), "Whether clients connect to this role");
   keys.add("group", role.group, a_string(), "Listed group of which this role is one [member](#membership) per node");
+  keys.reject_key_if(std::ranges::count(target.roles, role.group, &Role::group) > 0, "another role has this group");
   keys.add("data", role.data, a_string(), "Directory in `${data}` that is emptied when this role becomes a new member");
   keys.reject_key_if(!RE2::FullMatch(role.data, R"(\w[\w.-]*)"), "expected the name of a directory, such as shard0");
+  const auto has_same_data = [&](const Role& other) {
+    return other.data == role.data && std::ranges::find_first_of(other.nodes, role.nodes) != other.nodes.end();
+  };
+  keys.reject_key_if(std::ranges::any_of(target.roles, has_same_data),
+                     "another role on these nodes has this directory");
 
   Target own;
   own.ready = target.ready;

@@ -50,6 +50,8 @@ TEST(Roles, AContradictoryTopologyIsRejectedWithItsLine) {
       {"groups: {list: {command: [ls]}, members: " + member_requests(", removed: exits") +
            "}\n\nroles: {a: {count: 3}}",
        "`removed: runs`"},
+      {"roles:\n  a: {count: 3, data: x}\n  b: {nodes: a, data: x}", "has this directory"},
+      {"roles:\n  a: {count: 3, group: x}\n  b: {nodes: a, group: x}", "has this group"},
       {voters + "  b: {count: 1, data: ../x}", "expected the name of a directory"},
       {"\n\ngroups: {list: {command: [ls]}}", "requires roles"}};
   for (const auto& one : cases) {
