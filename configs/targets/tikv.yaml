@@ -48,7 +48,6 @@ roles:
         cat >"${node-dir}/tikv.toml" <<END
         memory-usage-limit = "1GiB"
         pd.endpoints = [${nodes@pd:"{ip}:2379"}]
-        pd.retry-interval = "100ms"
         resolved-ts.enable = false
         resource-control.enabled = false
         log-backup.enable = false
