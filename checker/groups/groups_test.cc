@@ -182,7 +182,7 @@ TEST(GroupStatusCheck, LetsOnlyANewReplicaStartFromNothing) {
                                {{"group", "A"},
                                 {"node", "n1"},
                                 {"life", 0},
-                                {"server", server},
+                                {"replica", server},
                                 {"role", "follower"},
                                 {"term", index},
                                 {"applied", index}}));

@@ -113,6 +113,7 @@ struct StatusCheck::State {
   std::map<std::string, std::chrono::nanoseconds> agreed;  // when a node last had the state of another one
   std::map<std::string, FollowersLog> uncompared;          // by node
   std::map<std::int64_t, Affected> faults;                 // by id: those that affect a node now
+  std::map<std::string, std::int64_t> replicas;            // by node, if the statuses are those of one of its groups
   OptionalInvariants optional_invariants;
   std::vector<Violation> violations;
   std::uint64_t violated = 0;
@@ -146,10 +147,6 @@ struct StatusCheck::State {
         nodes.erase(found);  // the new server is not bound by what the old one said
         found = nodes.end();
       }
-    }
-    if (found != nodes.end() && found->second.last.life == answer.life && found->second.last.server != answer.server) {
-      nodes.erase(found);  // a node with many groups replaces a replica without a restart
-      found = nodes.end();
     }
     if (found == nodes.end()) {
       nodes.emplace(answer.node, Node{.last = answer, .term_began = answer, .durable = std::nullopt});
@@ -350,6 +347,11 @@ StatusCheck::StatusCheck() : state_(std::make_unique<State>()) {}
 StatusCheck::~StatusCheck() = default;
 
 void StatusCheck::observe(const Event& event) {
+  // A node with many groups replaces a replica without a restart, and the new one is not bound by the old one's past.
+  if (const auto replica = event.f == status_observation ? event.value.integer_at("replica") : std::nullopt) {
+    const std::string node = event.value.text_at("node");
+    if (std::exchange(state_->replicas[node], *replica) != *replica) state_->nodes.erase(node);
+  }
   if (const auto answer = answer_of(event)) {
     ++state_->answers;
     if (!is_still_loading(event)) state_->observe(*answer);

@@ -70,6 +70,7 @@ TEST_F(OldNames, AllOccurInTheExamplesOfTheseTests) {
     spelled(example, [&](auto old_name, auto name) { return tested.emplace(old_name, name)->second; });
   }
   listed.emplace("retry_at", "retry-at");  // `invoke` and `send` share a row
+  tested.emplace("ends", "exits");         // `members` and `groups.members` share their description, but have two rows
   EXPECT_EQ(listed, tested);
 }
 

@@ -85,7 +85,7 @@ std::variant<std::vector<GroupReport>, std::string> parse_group_list(const std::
     group.quorum = spec.needs_all_members ? group.members.size() : group.members.size() / 2 + 1;
     reports.push_back({group, parse_status(reading, text).value(), claimed_term(*reading.leader, text)});
     if (const auto replica = parse_decimal<std::int64_t>(as_text(field_of(entry, "replica"))))
-      reports.back().status["id"] = *replica;
+      reports.back().status["replica"] = *replica;
   }
   return reports;
 }

@@ -65,7 +65,7 @@ struct GroupWatch::Poller {
     reports[request.node.node] = std::get<0>(std::move(parsed));
     for (const GroupReport& report : reports[request.node.node]) {
       // Without it, the status check would take a new replica for an old one that has lost its state.
-      if (replaces_replicas && report.status.size() > 1 && !report.status.contains("id"))
+      if (replaces_replicas && report.status.size() > 1 && !report.status.contains("replica"))
         return void(last_error = fmt::format("{}: with groups.members, the status of {} needs the number `replica`",
                                              request.node.node, report.group.name));
       note_status(request, report);
@@ -92,8 +92,9 @@ struct GroupWatch::Poller {
     const bool is_new_claim = std::exchange(claim, report.leads_in) != report.leads_in && report.leads_in;
     if (is_new_claim || report.status.size() < 2) return;
     checker::Event event = status_event(request.node.node, request.life, report.status);
-    if (std::exchange(noted, event.value) == event.value) return;
     checker::Map fields = *event.value.get_if<checker::Map>();
+    if (const auto* replica = report.status.if_contains("replica")) fields.emplace_back("replica", replica->as_int64());
+    if (std::exchange(noted, fields) == checker::Value(fields)) return;
     fields.emplace_back("group", report.group.name);
     event.f = checker::group_status_observation;
     event.value = std::move(fields);
