@@ -35,11 +35,6 @@ HistoryStatistics JsonLinesStream::read_statistics() {
   return counted_ && reached_end_ ? *counted_ : HistoryStream::read_statistics();
 }
 
-void JsonLinesStream::count_scanned(const CompactEvent& event, std::string_view line) {
-  const bool may_have_error = event.type == EventType::fail || event.type == EventType::info;
-  counted_->observe(event, vocabulary_, scanner_.time(), may_have_error ? JsonScanner::error_in(line) : "");
-}
-
 void JsonLinesStream::consume_event(std::size_t bytes, std::uint64_t index) {
   reader_.consume(bytes);
   ++lines_;
@@ -52,7 +47,7 @@ bool JsonLinesStream::scan(CompactEvent& event) {
   const char* const end = scanner_.scan(begin, event);
   if (end == nullptr) return false;
   if (event.index == 0) event.index = next_index_;  // 0 stands for a missing index, too
-  if (is_uncounted(events_)) count_scanned(event, {begin, end});
+  if (is_uncounted(events_)) counted_->observe(event, vocabulary_, scanner_.last().time, scanner_.last().error);
   consume_event(static_cast<std::size_t>(end - begin), event.index);
   return true;
 }

@@ -1,5 +1,5 @@
-// Reads JSON Lines in pieces, each line by the fastest reader that accepts it: JsonScanner for any line that our
-// recorder writes, and the parser of json_lines.h for everything else.  Not thread-safe.
+// Reads JSON Lines in pieces, each line by the fastest reader that accepts it: JsonScanner for the usual lines,
+// and the parser of json_lines.h for everything else.  Not thread-safe.
 
 #pragma once
 
@@ -51,7 +51,6 @@ class JsonLinesStream final : public HistoryStream {
   void consume_event(std::size_t bytes, std::uint64_t index);
   HistoryStatistics read_statistics() override;
   bool is_uncounted(std::uint64_t event) const { return counted_ && counted_->events() == event; }
-  void count_scanned(const CompactEvent& event, std::string_view line);
   bool scan(CompactEvent& event);  // false: the scanner refuses the next line, or part of it is not in the buffer yet
   std::optional<Event> parse(bool may_grow = false);  // the next line that is not blank; nullopt at the end
   CompactEvent compacted(const Event& event);

@@ -371,10 +371,15 @@ TEST(JsonLinesStream, ContinuesAtTheRightLineAfterBatchesThatItHasReadBefore) {
 
 TEST(JsonScanner, ReadsEveryFieldOfAnAcceptedLineAsTheParserDoes) {
   const std::string start = R"({"index":13,"time":1253100400,"process":3,"type":"fail","f":"add")";
-  int accepted = 0;
-  for (const char* rest : {R"(,"key":"7","value":-41,"node":"n2","error":"x"})", R"(,"value":"a"})",
-                           R"(,"key":"","value":null,"node":"","error":""})"}) {
-    const std::string original = start + rest;
+  for (const std::string& original : {
+           start + R"(,"key":"7","value":-41,"node":"n2","error":"x"})",
+           start + R"(,"value":"a"})",
+           start + R"(,"key":"","value":null,"node":"","error":""})",
+           std::string(R"({"process":3,"type":"ok","f":"read","key":17,"value":5})"),
+           std::string(R"({"value": [1, "b"], "f": "cas", "error": null, "type": "ok", "node": 2, "process": 0})"),
+           std::string(R"({"type": "info", "key": null, "f": "write", "process": 10})") + "\r",
+       }) {
+    std::size_t accepted = 0;
     for (std::size_t change = 0; change < original.size() * 256; ++change) {
       std::string line = original + "\n";
       line[change / 256] = static_cast<char>(change % 256);
@@ -384,8 +389,8 @@ TEST(JsonScanner, ReadsEveryFieldOfAnAcceptedLineAsTheParserDoes) {
       ++accepted;
       ASSERT_EQ(History{event}, read_json_lines(line, "h").events) << line;
     }
+    EXPECT_GT(accepted, 333U) << original;
   }
-  EXPECT_GT(accepted, 1000);
 }
 
 }  // namespace

@@ -2,11 +2,13 @@
 
 #include <cstddef>
 #include <cstring>
+#include <functional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 
 #include "checker/formats/event_fields.h"
+#include "checker/formats/text/characters.h"
 #include "checker/formats/text/word_scan.h"
 
 namespace ordeal::checker {
@@ -29,171 +31,158 @@ const char* end_of_string(const char* at) {
   }
 }
 
-bool take_type(const char*& at, EventType& type) {
-  if (take(at, "invoke\"")) {
+const char* scan_type(const char* at, EventType& type) {
+  if (take(at, "\"invoke\"")) {
     type = EventType::invoke;
-  } else if (take(at, "ok\"")) {
+  } else if (take(at, "\"ok\"")) {
     type = EventType::ok;
-  } else if (take(at, "info\"")) {
+  } else if (take(at, "\"info\"")) {
     type = EventType::info;
-  } else if (take(at, "fail\"")) {
+  } else if (take(at, "\"fail\"")) {
     type = EventType::fail;
   } else {
-    return false;
+    return nullptr;
   }
-  return true;
+  return at;
 }
 
-bool take_text(const char*& at, std::string& text) {
-  const char* const end = end_of_string(at);
-  if (end == nullptr) return false;
-  text.assign(at, end);
-  at = end + 1;
-  return true;
+// A string, or an unsigned integer as its digits.
+const char* scan_name(const char* at, std::string_view& name) {
+  std::uint64_t number = 0;
+  const bool is_string = take(at, "\"");
+  const char* const end = is_string ? end_of_string(at) : scan_digits(at, number);
+  if (end == nullptr) return nullptr;
+  name = {at, end};
+  return is_string ? end + 1 : end;
 }
 
-bool take_scalar(const char*& at, Value& value) {
-  if (take(at, "null")) return true;
-  if (std::string text; take(at, "\"")) {
-    if (!take_text(at, text)) return false;
-    value = std::move(text);
-    return true;
+struct Fields {
+  const char* at;  // nullptr: refused
+  bool has_more = true;
+  unsigned seen = 0;
+
+  // Reads the field if it comes next, and has not come before.
+  template <std::size_t size>
+  void read(EventField field, const char (&name)[size], const auto& scan_value) {
+    if (!has_more || has(field) || !take(at, name)) return;
+    seen |= 1U << static_cast<unsigned>(field);
+    take(at, " ");
+    at = scan_value(at);
+    has_more = at != nullptr && take(at, ",");
+    if (has_more) take(at, " ");
+  }
+  bool has(EventField field) const { return (seen >> static_cast<unsigned>(field) & 1) != 0; }
+};
+
+// Tries the fields in the order in which the recorder writes them, and again as long as that reads a further one.
+template <typename AnyEvent>
+const char* scan_event(const char* line, AnyEvent& event, JsonScanner::Texts& texts, const auto& scan_value) {
+  using enum EventField;
+  if (!take(line, "{")) return nullptr;
+  Fields fields{line};
+  std::uint64_t process_number = 0, time_ns = 0;
+  const auto digits = [](std::uint64_t& number) { return [&](const char* at) { return scan_digits(at, number); }; };
+  const auto text = [](std::string_view& name) {
+    return [&](const char* at) { return take(at, "null") ? at : scan_name(at, name); };
+  };
+  for (unsigned before = ~0U; fields.has_more && fields.seen != before;) {
+    before = fields.seen;
+    fields.read(index, "\"index\":", digits(event.index));
+    fields.read(time, "\"time\":", digits(time_ns));
+    fields.read(process, "\"process\":", digits(process_number));
+    fields.read(type, "\"type\":", [&](const char* at) { return scan_type(at, event.type); });
+    fields.read(f, "\"f\":", [&](const char* at) { return *at == '"' ? scan_name(at, texts.f) : nullptr; });
+    fields.read(key, "\"key\":", text(texts.key));
+    fields.read(value, "\"value\":", scan_value);
+    fields.read(node, "\"node\":", text(texts.node));
+    fields.read(error, "\"error\":", text(texts.error));
+  }
+  if (fields.has_more || fields.at == nullptr || !fields.has(process) || !fields.has(type)) return nullptr;
+  if (texts.f.empty() || is_upper(texts.f.front())) return nullptr;
+  event.process = static_cast<Process>(process_number);
+  texts.time = std::chrono::nanoseconds(time_ns);
+  return take(fields.at, "}\n") || take(fields.at, "}\r\n") ? fields.at : nullptr;
+}
+
+// A scalar, or a list of two. `scan_scalar` gets the position in that list.
+const char* scan_scalar_or_pair(const char* at, const auto& scan_scalar) {
+  if (!take(at, "[")) return scan_scalar(at, 0);
+  at = scan_scalar(at, 0);
+  if (at == nullptr || !take(at, ",")) return nullptr;
+  take(at, " ");
+  at = scan_scalar(at, 1);
+  return at != nullptr && take(at, "]") ? at : nullptr;
+}
+
+// The caller checks what follows, and so refuses a fraction or an exponent.
+template <typename Scalar>
+const char* scan_scalar(const char* at, Scalar& scalar, const auto& of_text, const auto& of_integer) {
+  if (take(at, "null")) {
+    scalar = Scalar();
+    return at;
+  }
+  if (std::string_view text; *at == '"') {
+    if ((at = scan_name(at, text)) != nullptr) scalar = of_text(text);
+    return at;
   }
   const std::int64_t sign = take(at, "-") ? -1 : 1;
   std::uint64_t number = 0;
   at = scan_digits(at, number);
-  value = sign * static_cast<std::int64_t>(number);
-  return at != nullptr;
-}
-
-// Everything before the name of the operation.
-template <typename AnyEvent>
-bool take_start(const char*& at, AnyEvent& event, std::chrono::nanoseconds& time) {
-  std::uint64_t process = 0, time_ns = 0;
-  if (!take(at, "{\"index\":") || (at = scan_digits(at, event.index)) == nullptr) return false;
-  if (!take(at, ",\"time\":") || (at = scan_digits(at, time_ns)) == nullptr) return false;
-  if (!take(at, ",\"process\":") || (at = scan_digits(at, process)) == nullptr) return false;
-  event.process = static_cast<Process>(process);
-  time = std::chrono::nanoseconds(time_ns);
-  return take(at, ",\"type\":\"") && take_type(at, event.type) && take(at, ",\"f\":\"");
+  scalar = of_integer(sign * static_cast<std::int64_t>(number));
+  return at;
 }
 
 }  // namespace
 
-const char* JsonScanner::scan_f(const char* at, Verb& f) {
-  const std::uint64_t word = word_at(at);
-  const unsigned plain = plain_at_front(word);
-  if (plain == 0) return nullptr;
-  if (plain < 8) {
-    if (const Verb* known = verbs_.find(front_of(word, plain))) {
-      f = *known;
-      return at[plain] == '"' ? at + plain + 1 : nullptr;
-    }
-  }
-  const char* const end = end_of_string(at);
-  if (end == nullptr) return nullptr;
-  const std::string_view name(at, static_cast<std::size_t>(end - at));
-  if (canonical_function(name) != name) return nullptr;
-  try {
-    f = vocabulary_.verb({at, static_cast<std::size_t>(end - at)});
-  } catch (const std::length_error&) {
-    return nullptr;  // the parser will report it with its place
-  }
-  if (plain < 8) verbs_.put(front_of(word, plain), f);
-  return end + 1;
-}
-
-const char* JsonScanner::scan_key(const char* at, KeyId& key) {
-  const std::uint64_t word = word_at(at);
-  const unsigned plain = plain_at_front(word);
-  if (plain < 8) {
-    if (const KeyId* known = keys_.find(front_of(word, plain))) {
-      key = *known;
-      return at[plain] == '"' ? at + plain + 1 : nullptr;
-    }
-  }
-  const char* const end = end_of_string(at);
-  if (end == nullptr) return nullptr;
-  key = vocabulary_.key({at, static_cast<std::size_t>(end - at)});
-  if (plain < 8) keys_.put(front_of(word, plain), key);
-  return end + 1;
-}
-
-const char* JsonScanner::scan_text(const char* at, Atom& atom) {
-  const std::uint64_t word = word_at(at);
-  const unsigned plain = plain_at_front(word);
-  if (plain < 8) {
-    if (const Atom* known = texts_.find(front_of(word, plain))) {
-      atom = *known;
-      return at[plain] == '"' ? at + plain + 1 : nullptr;
-    }
-  }
-  const char* const end = end_of_string(at);
-  if (end == nullptr) return nullptr;
-  atom = vocabulary_.atom(std::string(at, end));
-  if (plain < 8) texts_.put(front_of(word, plain), atom);
-  return end + 1;
-}
-
-const char* JsonScanner::scan_scalar(const char* at, Atom& atom) {
-  if (*at == '"') return scan_text(at + 1, atom);
-  if (take(at, "null")) {
-    atom = Atom();
-    return at;
-  }
-  const bool negative = *at == '-';
-  std::uint64_t number = 0;
-  at = scan_digits(at + (negative ? 1 : 0), number);
-  const auto positive = static_cast<std::int64_t>(number);
-  atom = Atom::integer(negative ? -positive : positive);
-  return at;  // the caller checks what follows: a fraction or an exponent is refused there
-}
-
-const char* JsonScanner::scan_value(const char* at, CompactEvent& event) {
-  if (*at != '[') return scan_scalar(at, event.value);
-  if (event.f != verb::cas) return nullptr;
-  at = scan_scalar(at + 1, event.value);
-  if (at == nullptr || *at != ',') return nullptr;
-  at = scan_scalar(at + 1, event.second);
-  return at != nullptr && *at == ']' ? at + 1 : nullptr;
+template <typename Number>
+Number JsonScanner::Cache<Number>::number_of(std::string_view text, const auto& look_up) {
+  if (text.empty() || text.size() > 7) return look_up(text);
+  const std::uint64_t word = front_of(word_at(text.data()), static_cast<unsigned>(text.size()));
+  Entry& entry = entries_[word * 0x9e3779b97f4a7c15ULL >> 54];
+  if (entry.word != word) entry = {word, look_up(text)};
+  return entry.number;
 }
 
 [[gnu::flatten]] const char* JsonScanner::scan(const char* at, CompactEvent& event) {
-  event.key = no_key;
-  event.value = Atom();
-  event.second = Atom::absent();
-  event.mismatch = false;
-  if (!take_start(at, event, time_) || (at = scan_f(at, event.f)) == nullptr) return nullptr;
-  if (take(at, ",\"key\":\"") && (at = scan_key(at, event.key)) == nullptr) return nullptr;
-  if (take(at, ",\"value\":") && (at = scan_value(at, event)) == nullptr) return nullptr;
-  if (take(at, ",\"node\":\"")) {
-    if ((at = end_of_string(at)) == nullptr) return nullptr;
-    ++at;
+  event = {};
+  last_ = {};
+  const auto atom_of = [&](std::string_view text) {
+    return atoms_.number_of(text, [&](std::string_view one) { return vocabulary_.atom(std::string(one)); });
+  };
+  at = scan_event(at, event, last_, [&](const char* value) {
+    return scan_scalar_or_pair(value, [&](const char* scalar, int position) {
+      return scan_scalar(scalar, position == 0 ? event.value : event.second, atom_of, Atom::integer);
+    });
+  });
+  if (at == nullptr || (!event.second.is_absent() && last_.f != "cas")) return nullptr;
+  try {
+    event.f = verbs_.number_of(last_.f, [&](std::string_view name) { return vocabulary_.verb(name); });
+  } catch (const std::length_error&) {
+    return nullptr;  // the parser reports it with its position
   }
-  if (take(at, ",\"error\":\"")) {
-    const char* const end = end_of_string(at);
-    if (end == nullptr) return nullptr;
-    event.mismatch = std::string_view(at, static_cast<std::size_t>(end - at)) == "mismatch";
-    at = end + 1;
-  }
-  return at[0] == '}' && at[1] == '\n' ? at + 2 : nullptr;
+  if (last_.key.data() != nullptr)
+    event.key = keys_.number_of(last_.key, [&](std::string_view name) { return vocabulary_.key(name); });
+  event.mismatch = last_.error == "mismatch";
+  return at;
 }
 
 const char* JsonScanner::scan_in_full(const char* at, Event& event) {
-  if (!take_start(at, event, event.time) || !take_text(at, event.f)) return nullptr;
-  if (event.f.empty() || event.f == "cas" || canonical_function(event.f) != event.f) return nullptr;
-  if (take(at, ",\"key\":\"") && !take_text(at, event.key.emplace())) return nullptr;
-  if (take(at, ",\"value\":") && !take_scalar(at, event.value)) return nullptr;
-  if (take(at, ",\"node\":\"") && !take_text(at, event.node)) return nullptr;
-  if (take(at, ",\"error\":\"") && !take_text(at, event.error)) return nullptr;
-  return take(at, "}\n") ? at : nullptr;
-}
-
-// The error is the last field, and no string contains a quote.
-std::string_view JsonScanner::error_in(std::string_view line) {
-  line = line.substr(0, line.rfind('"'));
-  const std::size_t quote = line.rfind('"');
-  return line.substr(0, quote).ends_with("\"error\":") ? line.substr(quote + 1) : "";
+  Texts texts;
+  at = scan_event(at, event, texts, [&](const char* value) {
+    return scan_scalar_or_pair(value, [&](const char* text, int position) {
+      Value scalar;
+      text = scan_scalar(text, scalar, [](std::string_view one) { return std::string(one); }, std::identity());
+      event.value = position == 0 ? std::move(scalar) : Value(List{std::move(event.value), std::move(scalar)});
+      return text;
+    });
+  });
+  if (at == nullptr) return nullptr;
+  event.time = texts.time;
+  event.f = texts.f;
+  if (texts.key.data() != nullptr) event.key = texts.key;
+  event.node = texts.node;
+  event.error = texts.error;
+  return at;
 }
 
 }  // namespace ordeal::checker
