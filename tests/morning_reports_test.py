@@ -75,6 +75,35 @@ class Reports(Project):
         self.expect(0, "shrink", "store/latest", "--regression", "--budget=1ms", "--jobs=2",
                     says="scenario of 3 steps.* repeat .* --jobs 2 --test-count")
 
+    def test_shrinking_ends_with_its_first_run_if_the_budget_is_over_and_names_a_changed_build(self):
+        self.build("stale")
+        self.expect(1, "scenario", self.scenario(write(1), write(2), READ, write(3)), "--run-dir=failed")
+        shrink = ("shrink", "failed", "--regression", "--budget=1ms", "--jobs=1")
+        self.assertNotIn("not the build", self.expect(0, *shrink, says="fails 1 of 1 "))
+        with (self.root / "launch").open("a") as launcher:
+            launcher.write("# rebuilt\n")
+        self.expect(0, *shrink, says="launch is not the build that failed")
+
+    def test_a_failure_from_real_time_is_searched_in_the_simulator_and_measured_in_real_time(self):
+        launcher = (self.root / "launch").read_text()
+        self.target(**{"log-alarms": ["ALARM"]})
+
+        def alarm_if(condition):
+            (self.root / "launch").write_text(launcher.replace("exec", f"{condition} && echo ALARM\nexec"))
+
+        alarm_if("true")
+        self.expect(1, "scenario", self.scenario(write(1)), "--run-dir=failed")
+        for condition, is_simulated, says in [
+                ("true", False, "simulator first.* fails with.* measuring the result in real time steps"),
+                ("[ ! -d /run/ordeal-home ]", False, "did not recur in the simulator.* fails with"),
+                ("[ -d /run/ordeal-home ]", True, "starting again in real time.* only in the simulator")]:
+            alarm_if(condition)
+            output = self.expect(0, "shrink", "failed", "--regression", says=says)
+            self.assertEqual("--deterministic --calibration" in output, is_simulated)
+            self.assertEqual("simulated time" in (self.root / "failed/regression.yaml").read_text(), is_simulated)
+        alarm_if("true")
+        self.assertNotIn("simulator", self.expect(0, "shrink", "failed", "--regression", "--real-time"))
+
     def test_a_slow_failure_gets_more_time_for_shrinking(self):
         self.build("stale")
         for duration, budget in ("1s", "2m"), ("9s", "5m"):

@@ -66,7 +66,7 @@ void replay_failure(const Campaign& campaign, const RunRow& run, const RunDirect
   std::filesystem::remove_all(scratch_beside(folder));
 }
 
-// `waiting` runs share the time until `end`. Each searches for half of its share, since measuring takes time, too.
+// `waiting` runs share the time until `end`.
 void shrink_failure(const Campaign& campaign, const RunRow& run, const RunDirectory& folder, Clock::time_point end,
                     std::ptrdiff_t waiting, CampaignIndex& index) {
   const auto is_over = [&] { return interrupted() || Clock::now() >= end; };
@@ -74,11 +74,12 @@ void shrink_failure(const Campaign& campaign, const RunRow& run, const RunDirect
   const RecordedRun recorded = can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
   if (!why_not_shrunk(recorded).empty()) return;
   const auto say = [&](const std::string& line) { os::log_info("shrinking run {}: {}", run_label(run.number), line); };
-  const ShrunkRun small = shrink_run(recorded, {.batch = {.jobs = campaign.jobs, .interrupted = is_over},
-
-                                                .directory = scratch_beside(folder),
-                                                .budget = (end - Clock::now()) / (2 * waiting),
-                                                .report = say});
+  const ShrunkRun small = shrink_run(folder, recorded,
+                                     {.batch = {.jobs = campaign.jobs, .interrupted = is_over},
+                                      .directory = scratch_beside(folder),
+                                      .budget = (end - Clock::now()) / waiting,
+                                      .report = say,
+                                      .may_simulate = campaign.mixes_modes});
   if (interrupted()) return;  // so that --resume shrinks it to the end
   const auto keep = [&](const Shrunk& result, const char* unit, const std::filesystem::path& file) {
     write_file(file, result.text);

@@ -37,9 +37,9 @@ struct ShrinkFlags {
   std::string store = "store";
 };
 
-std::string repeat_flags(const Test& test) {
+std::string repeat_flags(const Test& test, const Shrunk& result) {
   return (test.build.empty() ? "" : " --binary " + shell_word(as_typed(test.build))) +
-         (test.clock.is_simulated ? " --deterministic --calibration off" : "");
+         (result.is_simulated ? " --deterministic --calibration off" : "");
 }
 
 void write_scenario(const Shrunk& scenario, const fs::path& file, const Test& test, const RunDirectory& run, int jobs) {
@@ -49,8 +49,8 @@ void write_scenario(const Shrunk& scenario, const fs::path& file, const Test& te
   fmt::print("steps        {} (originally {})\nfails        {}\n", scenario.size, scenario.size_before,
              is_exact ? "every time (two runs had the same digest)" : to_string(scenario.rate));
   if (passes > 0) fmt::print("fixed if     {} seeds in a row pass (99% confidence)\n", passes);
-  fmt::print("scenario     {}\nrepeat       {} scenario {} --target {}{}{}{}\n", as_typed(file), program_as_typed(),
-             shell_word(as_typed(file)), shell_word(as_typed(fs::absolute(run.target()))), repeat_flags(test),
+  fmt::print("scenario     {}\nrepeat       {} run {} --target {}{}{}{}\n", as_typed(file), program_as_typed(),
+             shell_word(as_typed(file)), shell_word(as_typed(fs::absolute(run.target()))), repeat_flags(test, scenario),
              passes > 0 && jobs > 0 ? fmt::format(" --jobs {}", jobs) : "",
              passes > 0 ? fmt::format(" --test-count {}", passes) : "");
 }
@@ -78,12 +78,14 @@ int shrink(const ShrinkFlags& flags) {
   outlive_readers();
   const ProbeCache probe_cache;  // one for the batches of all candidates
   const ShrunkRun small =
-      shrink_run(run, {.batch = {.jobs = flags.jobs},
-                       .directory = fs::absolute(flags.store) / fmt::format("shrink-{}-{}", time_stamp(), ::getpid()),
-                       .budget = budget,
-                       .report = [](const std::string& line) { os::log_info("{}", line); },
-                       .control = flags.control.empty() ? fs::path() : fs::absolute(flags.control),
-                       .is_regression = flags.regression});
+      shrink_run(folder, run,
+                 {.batch = {.jobs = flags.jobs},
+                  .directory = fs::absolute(flags.store) / fmt::format("shrink-{}-{}", time_stamp(), ::getpid()),
+                  .budget = budget,
+                  .report = [](const std::string& line) { os::log_info("{}", line); },
+                  .control = flags.control.empty() ? fs::path() : fs::absolute(flags.control),
+                  .is_regression = flags.regression,
+                  .may_simulate = !flags.real_time});
   if (interrupted()) os::log_info("interrupted; the result may not be minimal");
   if (!small.too_rare.empty()) {
     if (::access(folder.path().c_str(), W_OK) == 0) write_file(folder.not_shrunk(), small.too_rare);
@@ -94,7 +96,7 @@ int shrink(const ShrinkFlags& flags) {
     write_file(file, small.plan->text);
     fmt::print("faults       {0} (originally {1})\nfails        {2}\nplan         {3}\nrepeat       {4} run {3}{5}\n",
                small.plan->size, small.plan->size_before, to_string(small.plan->rate), as_typed(fs::absolute(file)),
-               program_as_typed(), repeat_flags(run.test));
+               program_as_typed(), repeat_flags(run.test, *small.plan));
   }
   const fs::path scenario = flags.regression ? fs::absolute(flags.to.empty() ? folder.regression() : fs::path(flags.to))
                                              : fs::absolute(file).replace_filename(folder.shrunk_scenario().filename());
@@ -125,8 +127,7 @@ int shrink(const ShrinkFlags& flags) {
 Action declare_shrink(CLI::App& app) {
   auto flags = std::make_shared<ShrinkFlags>();
   app.add_option("RUN", flags->run, "Run directory of a failed run")->required();
-  app.add_option("--budget", flags->budget,
-                 "Stop trying smaller candidates after this time; measuring the result takes additional time")
+  app.add_option("--budget", flags->budget, "Stop after this time, and write the best result so far")
       ->type_name("DURATION")
       ->capture_default_str();
   add_jobs(app, flags->jobs, "as many as the machine sustains; a deterministic run uses one, except with --regression");
@@ -137,14 +138,13 @@ Action declare_shrink(CLI::App& app) {
       ->type_name("FILE");
   app.add_option("--control", flags->control, "Accept only candidates that pass on this correct binary")
       ->type_name("FILE");
-  app.add_flag(
-      "--regression", flags->regression,
-      "Write regression.yaml, a scenario that fails with nearly every seed, and print how many passes prove a fix");
-  app.add_flag("--real-time", flags->real_time, "Shrink a deterministic run in real time");
+  app.add_flag("--regression", flags->regression,
+               "Write regression.yaml, a scenario that fails with new seeds, and print how many passes prove a fix");
+  app.add_flag("--real-time", flags->real_time, "Simulate no run, even if the recorded run was deterministic");
   add_store(app, flags->store, "the temporary runs");
   app.footer(
-      "Removes steps and faults, shortens them, and reduces nodes, clients and keys, as long as most runs\n"
-      "still fail in the same way. A shrunk plan is also written as a scenario. A deterministic run needs\n"
+      "Removes steps and faults, shortens them, and reduces nodes, clients and keys, as long as the\n"
+      "failure stays about as frequent. A shrunk plan is also written as a scenario. A deterministic run needs\n"
       "one run per candidate, and becomes a scenario from which no single step can be removed.\n\n"
       "Example: ordeal shrink store/latest --budget 20m --jobs 2\n\n"
       "Exit codes:\n"

@@ -118,6 +118,10 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
   return missing;
 }
 
+bool ExerciseCheck::lacks_faults(const std::vector<FaultSpan>& faults) const {
+  return std::ranges::any_of(missing_faults(faults), &Shortfall::is_relied_on);
+}
+
 checker::Finding ExerciseCheck::finding(const std::vector<FaultSpan>& faults) const {
   checker::Finding finding{.check = check_name(checker::CheckKind::exercised)};
   finding.summary =

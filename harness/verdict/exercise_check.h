@@ -27,7 +27,8 @@ class ExerciseCheck {
 
   void observe(const checker::Event& event);
   checker::Finding finding(const std::vector<FaultSpan>& faults) const;
-  bool steps_wrote() const { return steps_wrote_; }  // to keys of their own, beside the workload's
+  bool lacks_faults(const std::vector<FaultSpan>& faults) const;  // too few took effect for a pass
+  bool steps_wrote() const { return steps_wrote_; }               // to keys of their own, beside the workload's
 
  private:
   struct Attempts {

@@ -10,7 +10,6 @@
 #include "harness/record/directory/scratch_directory.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/study/shrink/candidate.h"
-#include "harness/study/shrink/minimize.h"
 #include "harness/study/shrink/shrink_rules.h"
 #include "harness/text/quantities.h"
 
@@ -23,14 +22,14 @@ class ExactShrinker {
  public:
   ExactShrinker(const RecordedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
 
-  std::optional<Shrunk> shrink() {
-    std::optional<Script> best = reproduce(original_);
+  std::optional<Shrunk> shrink(const Leads& leads) {
+    std::optional<Script> best = reproduce(original_, leads);
     if (!best) {
       options_.report("no scenario with these steps failed; `ordeal replay` still repeats the whole run");
       return std::nullopt;
     }
     const StillFails test = std::bind_front(&ExactShrinker::fails, this);
-    best = remove_single_steps(minimize(make_cheaper(*best, test), test), test);
+    best = minimize(make_cheaper(follow_leads(*best, leads, test), test), test);
     if (is_cut_short_) options_.report("the search ended early, so the result may not be minimal");
     const std::string text = to_yaml(*best);
     const std::string digest = digests_.at(text);
@@ -44,14 +43,14 @@ class ExactShrinker {
 
  private:
   // A scenario that is not strict can take another course than the recorded run. Other seeds are tried then.
-  std::optional<Script> reproduce(Script all) {
+  std::optional<Script> reproduce(Script all, const Leads& leads) {
     constexpr std::uint64_t max_seeds = 30;
     const Results& results = *run_.results;
     for (std::uint64_t attempt = 0; attempt < max_seeds && !is_cut_short_; ++attempt) {
       all.settings.seed = run_.test.seed() + attempt;
       const Script prefix =
           run_.test.policy.checks_steps
-              ? up_to_line(all, results.last_step_line)
+              ? up_to_line(all, static_cast<std::uint64_t>(leads.last_ended))
               : up_to_time(all, std::chrono::ceil<std::chrono::milliseconds>(results.load_ended - results.load_began));
       for (const Script& script : {prefix, all}) {
         if (fails(script, fmt::format("{} and seed {}", counted(script.steps.size(), "step"), *all.settings.seed)) ==
@@ -87,7 +86,7 @@ class ExactShrinker {
 
   const RecordedRun& run_;
   const ShrinkOptions& options_;
-  const Script original_ = as_shrunk_scenario(run_.test.script, *run_.results);
+  const Script original_ = as_shrunk_scenario(numbered(run_.test.script), *run_.results);
   const ScratchDirectory scratch_{options_.directory};
   const BatchOptions search_ = options_.batch.within(options_.budget);
   std::map<std::string, std::string> digests_;  // by the text of the candidate
@@ -96,8 +95,8 @@ class ExactShrinker {
 
 }  // namespace
 
-std::optional<Shrunk> shrink_exactly(const RecordedRun& run, const ShrinkOptions& options) {
-  return ExactShrinker(run, options).shrink();
+std::optional<Shrunk> shrink_exactly(const RecordedRun& run, const Leads& leads, const ShrinkOptions& options) {
+  return ExactShrinker(run, options).shrink(leads);
 }
 
 }  // namespace ordeal::harness

@@ -6,11 +6,12 @@
 
 #pragma once
 
+#include "harness/study/shrink/minimize.h"
 #include "harness/study/shrink/shrink_run.h"
 
 namespace ordeal::harness {
 
 // `run` comes from read_simulated_run(). nullopt: no scenario failed, which has then been reported.
-std::optional<Shrunk> shrink_exactly(const RecordedRun& run, const ShrinkOptions& options);
+std::optional<Shrunk> shrink_exactly(const RecordedRun& run, const Leads& leads, const ShrinkOptions& options);
 
 }  // namespace ordeal::harness

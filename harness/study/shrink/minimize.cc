@@ -3,13 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
+#include <map>
 #include <set>
 #include <span>
 #include <utility>
 #include <vector>
 
 #include "harness/spec/script/names.h"
+#include "harness/spec/script/scenario.h"
+#include "harness/study/shrink/fault_steps.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
@@ -56,22 +58,42 @@ void set_nodes(Script& script, int nodes) {
   }
 }
 
-// Removes the steps with these lines, except for those that define a name for a remaining step. The healing of a
-// removed fault and the response to a removed request go too. Takes two passes, since a script may have thousands of
-// steps.
-void remove_lines(Script& script, int first, int end) {
+using StepFilter = std::function<bool(const Step&)>;
+
+StepFilter in_lines(int first, int end = Leads::no_line) {
+  return [=](const Step& step) { return step.line >= first && step.line < end; };
+}
+
+// A wait for a leader excludes nodes because of faults. Without those faults, it could wait in vain.
+void remove_needless_exceptions(Script& script, const StepFilter& is_removed) {
+  std::set<std::string> of_removed, of_kept;
+  for (Step& step : script.steps) {
+    for (const std::string* node : node_references(step)) {
+      if (!fault_kind_of(step).empty()) (is_removed(step) ? of_removed : of_kept).insert(*node);
+    }
+    if (script::awaited<script::Leader>(step) == nullptr) continue;
+    std::erase_if(std::get<script::Leader>(std::get<script::Await>(step.action).what).except,
+                  [&](const std::string& node) { return of_removed.contains(node) && !of_kept.contains(node); });
+  }
+}
+
+// Removes these steps, except for those that define a name for a remaining step. The healing of a removed fault and the
+// response to a removed request go too. Takes two passes, since a script may have thousands of steps.
+void remove_steps(Script& script, const StepFilter& is_removed) {
   using script::Name;
-  std::set<Name> bound, needed;  // before the first of the lines; by the steps that remain
+  remove_needless_exceptions(script, is_removed);
+  std::set<Name> bound, needed;  // before the first removed step; by the steps that remain
   for (const Step& step : script.steps) {
+    if (is_removed(step)) break;
     for (const Name& name : names_in(step).defines) {
-      if (step.line < first && (name.kind == Name::Kind::node || name.kind == Name::Kind::variable)) bound.insert(name);
+      if (name.kind == Name::Kind::node || name.kind == Name::Kind::variable) bound.insert(name);
     }
   }
   std::vector<Step> reversed;
   for (; !script.steps.empty(); script.steps.pop_back()) {
     Step& step = script.steps.back();
     const script::StepNames names = names_in(step);
-    bool stays = step.line < first || step.line >= end || std::holds_alternative<script::Receive>(step.action);
+    bool stays = !is_removed(step) || std::holds_alternative<script::Receive>(step.action);
     for (const Name& name : names.defines) stays |= needed.erase(name) > 0 && !bound.contains(name);
     if (!stays) continue;
     if (names.ends.empty()) needed.insert(names.uses.begin(), names.uses.end());
@@ -87,6 +109,45 @@ void remove_lines(Script& script, int first, int end) {
     }
     if (!scope.add(step)) script.steps.push_back(std::move(step));
   }
+}
+
+// If the step waits for a leader, later steps get the names that the previous wait has bound, so that it can be
+// removed.
+void use_previous_leader(Script& script, int line) {
+  const auto names_of = [](const Step& step) {
+    const auto* leader = script::awaited<script::Leader>(step);
+    script::Names names = leader == nullptr ? script::Names() : leader->followers;
+    if (leader != nullptr) names.insert(names.begin(), leader->name);
+    return names;
+  };
+  script::Names previous;
+  std::map<std::string, std::string> renamed;
+  for (Step& step : script.steps) {
+    for (std::string* node : node_references(step)) {
+      if (renamed.contains(*node)) *node = renamed.at(*node);
+    }
+    const script::Names names = names_of(step);
+    if (step.line < line && names.size() >= previous.size()) previous = names;
+    for (std::size_t i = 0; step.line == line && i < std::min(names.size(), previous.size()); ++i)
+      renamed[names[i]] = previous[i];
+  }
+}
+
+// The first line of each round.
+std::vector<int> rounds_of(const Script& script) {
+  std::vector<int> rounds{0};
+  for (const Step& step : script.steps) {
+    const auto* leader = script::awaited<script::Leader>(step);
+    if (leader != nullptr && !leader->followers.empty() && &step != &script.steps.front()) rounds.push_back(step.line);
+  }
+  return rounds;
+}
+
+// "partition", "read", "sleep", ...
+std::string kind_of(const Step& step) {
+  if (const script::Call* call = call_in(step)) return call->f;
+  const std::string fault = fault_kind_of(step), text = to_yaml(step);
+  return fault.empty() ? text.substr(0, text.find(':')) : fault;
 }
 
 // nullptr: the script is not a list of scheduled faults that ends with a wait, as that of a plan is.
@@ -117,19 +178,36 @@ class Search {
   Search(Script failing, const StillFails& still_fails) : best_(std::move(failing)), still_fails_(still_fails) {}
 
   Script run() {
-    remove_steps();
+    remove_rounds();
+    remove_kinds();
+    for (int size = static_cast<int>(best_.steps.size() / 2); size > 1; size /= 2) remove_blocks(size);
+    remove_single_steps();
     const Script before = best_;
     for (std::size_t index = 0; index < best_.steps.size() && !stopped_; ++index) reduce_parameters(index);
     reduce_settings();
-    if (best_ != before) remove_steps();  // some may have become unnecessary
+    if (best_ != before) remove_single_steps();  // some may have become unnecessary
+    return best_;
+  }
+
+  Script follow(const Leads& leads) {
+    std::vector<int> rounds = rounds_of(best_);
+    std::erase_if(rounds, [&](int line) { return line > leads.first_line; });
+    for (std::size_t count = 1; count < 2 * rounds.size(); count *= 2) {
+      const int first = rounds[rounds.size() - std::min(count, rounds.size())];
+      if (try_without([&](const Step& step) { return step.line < first || step.line > leads.last_line; })) break;
+    }
+    try_edit("only the faults that the experiments have not ruled out", [&](Script& script) {
+      script = without_faults(script, [&](const Step& step) { return leads.unneeded_faults.contains(kind_of(step)); });
+    });
     return best_;
   }
 
   Script make_cheaper() {
     const auto lower_rate = [&](double rate) {
-      if (!best_.has_load || (best_.settings.rate > 0 && best_.settings.rate <= rate)) return;
+      if (!best_.has_load || (best_.settings.rate > 0 && best_.settings.rate < 2 * rate)) return;
       try_edit(fmt::format("{} operations per second", rate), [&](Script& script) { script.settings.rate = rate; });
     };
+    remove_load();
     lower_rate(50);
     end_earlier();
     for (std::ptrdiff_t count = 1; count < std::ssize(best_.steps); count += 1 + count / 2) {
@@ -141,14 +219,6 @@ class Search {
       remove_blocks(size);
       try_edit("an earlier start", [](Script& script) { keep_last_faults(script, std::ssize(script.steps) - 1); });
       end_earlier();
-    }
-    return best_;
-  }
-
-  Script remove_single_steps() {
-    for (std::size_t before = 0; before != best_.steps.size() && !stopped_;) {
-      before = best_.steps.size();
-      remove_blocks(1);
     }
     return best_;
   }
@@ -180,27 +250,57 @@ class Search {
     return accept(std::move(candidate), change);
   }
 
-  // Under load, the last faults are the likeliest cause, so blocks are removed from the start. Otherwise they are
-  // removed from the end, which frees the names that earlier steps bind.
-  void remove_steps() {
-    for (int size = std::max(1, static_cast<int>(best_.steps.size() / 2)); size > 0; size /= 2) remove_blocks(size);
+  bool try_smaller(const Script& candidate) {
+    const bool only_faults =
+        std::ranges::all_of(best_.steps, [](const Step& step) { return std::holds_alternative<Inject>(step.action); });
+    return accept(candidate, fmt::format("{} of {}", candidate.steps.size(),
+                                         counted(best_.steps.size(), only_faults ? "fault" : "step")));
   }
 
-  void remove_blocks(int size) {
-    int count = 0;
-    for (Step& step : best_.steps) step.line = count++;  // identifies the step while others are removed
-    for (int done = 0; done < count && !stopped_; done += size) {
-      remove_block(best_.has_load ? done : count - done - size, size);
+  // A small gain waits until the script is short, when its runs cost less.
+  bool try_without(const StepFilter& is_removed) {
+    Script candidate = best_;
+    remove_steps(candidate, is_removed);
+    return 8 * candidate.steps.size() <= 7 * best_.steps.size() && try_smaller(candidate);
+  }
+
+  void remove_rounds() {
+    for (std::size_t size = rounds_of(best_).size() / 2; size > 0; size /= 2) {
+      best_ = numbered(best_);  // the line identifies a step while others are removed
+      const std::vector<int> rounds = rounds_of(best_);
+      for (std::size_t first = 0; first < rounds.size() && !stopped_; first += size)
+        try_without(in_lines(rounds[first], first + size < rounds.size() ? rounds[first + size] : Leads::no_line));
     }
   }
 
-  void remove_block(int first_line, int size) {
-    Script candidate = best_;
-    remove_lines(candidate, first_line, first_line + size);
-    const bool only_faults =
-        std::ranges::all_of(best_.steps, [](const Step& step) { return std::holds_alternative<Inject>(step.action); });
-    accept(candidate, fmt::format("{} of {}", candidate.steps.size(),
-                                  counted(best_.steps.size(), only_faults ? "fault" : "step")));
+  void remove_kinds() {
+    std::map<std::string, std::size_t> counts;
+    for (const Step& step : best_.steps) ++counts[kind_of(step)];
+    for (const auto& [kind, count] : counts) {
+      if (count > 1 && counts.size() > 1)
+        try_without([&, &removed = kind](const Step& step) { return kind_of(step) == removed; });
+    }
+  }
+
+  // Under load, the last faults are the likeliest cause, so blocks are removed from the start. Otherwise they are
+  // removed from the end, which frees the names that earlier steps bind.
+  void remove_blocks(int size) {
+    best_ = numbered(best_);
+    const int count = static_cast<int>(best_.steps.size());
+    for (int done = 0; done < count && !stopped_; done += size) {
+      const int first = 1 + (best_.has_load ? done : count - done - size);
+      Script candidate = best_;
+      if (size == 1) use_previous_leader(candidate, first);
+      remove_steps(candidate, in_lines(first, first + size));
+      if (candidate.steps.size() < best_.steps.size()) try_smaller(candidate);
+    }
+  }
+
+  void remove_single_steps() {
+    for (std::size_t before = 0; before != best_.steps.size() && !stopped_;) {
+      before = best_.steps.size();
+      remove_blocks(1);
+    }
   }
 
   void reduce_parameters(std::size_t index) {
@@ -242,11 +342,24 @@ class Search {
     edit("no sessions", [](Bulk& bulk) { bulk.sessions = false; });
   }
 
+  void remove_load() {
+    if (!best_.has_load || std::ranges::none_of(best_.steps, [](const Step& step) { return call_in(step); })) return;
+    try_edit("no background load", [](Script& script) {
+      script.has_load = false;
+      script.settings.workload = workloads::RegisterSpec();
+      remove_steps(script, [](const Step& step) {
+        return std::holds_alternative<script::SwitchLoad>(step.action) ||
+               script::awaited<script::ClientsContinue>(step);
+      });
+    });
+  }
+
   void reduce_settings() {
     // Only odd numbers are tried, because clusters usually have an odd size.
     for (int nodes = best_.settings.nodes / 2 * 2 - 1; nodes >= 3; nodes -= 2) {
       if (!try_edit(fmt::format("{} nodes", nodes), [&](Script& script) { set_nodes(script, nodes); })) break;
     }
+    remove_load();
     if (!best_.has_load) return;
     for (int clients = best_.settings.clients / 2; clients >= 2; clients /= 2) {
       if (!try_edit(fmt::format("{} clients", clients), [&](Script& script) { script.settings.clients = clients; }))
@@ -273,14 +386,20 @@ Script make_cheaper(Script failing, const StillFails& still_fails) {
   return Search(std::move(failing), still_fails).make_cheaper();
 }
 
-Script remove_single_steps(Script failing, const StillFails& still_fails) {
-  return Search(std::move(failing), still_fails).remove_single_steps();
+Script numbered(Script script) {
+  int count = 0;
+  for (Step& step : script.steps) step.line = ++count;
+  return script;
+}
+
+Script follow_leads(Script failing, const Leads& leads, const StillFails& still_fails) {
+  return Search(std::move(failing), still_fails).follow(leads);
 }
 
 Script up_to_line(Script script, std::uint64_t last_ended) {
   const auto running =
       std::ranges::find_if(script.steps, [&](const Step& step) { return std::cmp_greater(step.line, last_ended); });
-  if (running != script.steps.end()) remove_lines(script, running->line + 1, std::numeric_limits<int>::max());
+  if (running != script.steps.end()) remove_steps(script, in_lines(running->line + 1));
   return script;
 }
 
@@ -302,18 +421,8 @@ Script with_only_faults(Script script, const std::set<std::string>& kinds) {
     }
     script.steps.push_back(std::move(step));
   }
-  remove_lines(script, 0, 0);  // only the steps that name a removed fault
+  remove_steps(script, in_lines(0, 0));  // only the steps that name a removed fault
   return script;
-}
-
-std::optional<bool> is_failing(const Rate& rate) {
-  constexpr double often = 0.6, seldom = 0.2, wrong = 0.1;
-  const double evidence =
-      rate.failed * std::log(often / seldom) + (rate.runs - rate.failed) * std::log((1 - often) / (1 - seldom));
-  const double bound = std::log((1 - wrong) / wrong) - 1e-9;  // so that exactly two failures are enough
-  if (evidence >= bound) return true;
-  if (evidence <= -bound) return false;
-  return std::nullopt;
 }
 
 }  // namespace ordeal::harness

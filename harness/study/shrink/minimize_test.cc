@@ -1,5 +1,6 @@
 #include "harness/study/shrink/minimize.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -49,8 +50,7 @@ TEST(Minimize, KeepsOnlyTheFaultsAndSettingsThatTheFailureNeeds) {
 
 TEST(Minimize, RemovesSingleStepsUntilNoneIsLeftThatCanGo) {
   // A fault can go only when all later ones have gone, which takes one pass for each.
-  const script::Script small = remove_single_steps(twenty_faults(), [](const script::Script& script,
-                                                                       const std::string&) {
+  const script::Script small = minimize(twenty_faults(), [](const script::Script& script, const std::string&) {
     return script.steps.size() >= 2 && fault_at(script, script.steps.size() - 1).at == std::ssize(script.steps) * 1s;
   });
   EXPECT_EQ(small.steps.size(), 2U);
@@ -145,6 +145,61 @@ steps:
 )")));
 }
 
+script::Script rounds(int count) {
+  std::string steps = "steps:\n";
+  for (int round = 1; round <= count; ++round) {
+    steps += fmt::format(
+        "- await: {{leader: L{0}, followers: F{0}}}\n- invoke: {{at: L{0}, write: {0}}}\n"
+        "- pause: {{nodes: F{0}, duration: 100ms}}\n",
+        round);
+  }
+  return script_of(steps);
+}
+
+StillFails needs_writes(const std::vector<int>& values, std::vector<std::size_t>& sizes) {
+  return [values, &sizes](const script::Script& script, const std::string&) {
+    sizes.push_back(script.steps.size());
+    return std::ranges::all_of(values, [&](int value) {
+      return to_yaml(script).find(fmt::format("write: {}}}", value)) != std::string::npos;
+    });
+  };
+}
+
+TEST(Minimize, RemovesWholeRoundsFirstAndThenTheirWaitsForALeader) {
+  std::vector<std::size_t> sizes;
+  EXPECT_EQ(to_yaml(minimize(rounds(8), needs_writes({2, 7}, sizes))),
+            to_yaml(script_of("steps: [await: {leader: L2, followers: F2}, invoke: {at: L2, write: 2}, "
+                              "invoke: {at: L2, write: 7}]")));
+  EXPECT_TRUE(std::all_of(sizes.begin(), sizes.begin() + 10, [](std::size_t size) { return size % 3 == 0; }));
+}
+
+TEST(Minimize, RemovesTheLoadAndTheExceptionsOfAWaitWhoseFaultIsGone) {
+  std::vector<std::size_t> sizes;
+  const script::Script all = script_of(R"(load: {workload: {name: set}}
+steps:
+  - await: {leader: L}
+  - kill: L
+  - load: pause
+  - await: {leader: M, not: L}
+  - invoke: {at: M, write: 1}
+)");
+  const script::Script small = minimize(all, needs_writes({1}, sizes));
+  EXPECT_FALSE(small.has_load);
+  ASSERT_EQ(small.steps.size(), 2U);
+  EXPECT_EQ(to_yaml(small).find("not:"), std::string::npos);
+}
+
+TEST(FollowLeads, TriesTheRoundOfTheEvidenceThenMoreRoundsAndThenTheResultsOfExperiments) {
+  const script::Script all = rounds(8);
+  const int seventh_write = all.steps[19].line;
+  std::vector<std::size_t> sizes;
+  follow_leads(all, {.first_line = seventh_write, .last_line = seventh_write, .unneeded_faults = {"kill"}},
+               needs_writes({5, 7}, sizes));
+  EXPECT_EQ(sizes, (std::vector<std::size_t>{2, 5, 11}));
+  EXPECT_EQ(to_yaml(follow_leads(all, {.unneeded_faults = {"pause"}}, needs_writes({1}, sizes))).find("pause"),
+            std::string::npos);
+}
+
 TEST(WithOnlyFaults, RemovesTheOtherKindsWithTheStepsThatNameThemAndKeepsTheirTime) {
   const script::Script all = script_of(R"(steps:
   - pause: {as: p, nodes: n1, when: [{acknowledged: 3}], within: 1s}
@@ -156,16 +211,6 @@ TEST(WithOnlyFaults, RemovesTheOtherKindsWithTheStepsThatNameThemAndKeepsTheirTi
   EXPECT_EQ(with_only_faults(all, {"kill", "pause"}), all);
   EXPECT_EQ(to_yaml(with_only_faults(all, {"kill"})),
             to_yaml(script_of("steps: [kill: {as: k, nodes: n2}, sleep: 2s, heal: k]")));
-}
-
-TEST(IsFailing, TwoFailuresInARowSayYesAndFourPassesNo) {
-  const auto answer = [](int failed, int passed) { return is_failing({.failed = failed, .runs = failed + passed}); };
-  EXPECT_EQ(answer(0, 0), std::nullopt);
-  EXPECT_EQ(answer(1, 0), std::nullopt);
-  EXPECT_EQ(answer(2, 0), true);
-  EXPECT_EQ(answer(0, 3), std::nullopt);
-  EXPECT_EQ(answer(0, 4), false);
-  EXPECT_EQ(answer(2, 2), std::nullopt);
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "harness/study/shrink/fault_steps.h"
 #include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
@@ -47,6 +48,13 @@ void drop_assertions(script::Script& script) {
   for (script::Step& step : script.steps) std::visit(weaken, step.action);
 }
 
+// The first such step before any fault; nullptr: none.
+const script::Step* before_faults(const script::Script& script, bool (*matches)(const script::Step&)) {
+  const auto found = std::ranges::find_if(
+      script.steps, [&](const script::Step& step) { return matches(step) || !fault_kind_of(step).empty(); });
+  return found != script.steps.end() && matches(*found) ? &*found : nullptr;
+}
+
 }  // namespace
 
 bool needs_control(const Results& failure) {
@@ -65,6 +73,22 @@ script::Script as_shrunk_scenario(script::Script script, const Results& failure)
   script.strict &= symptom == outage_symptom || symptom.starts_with("steps/");
   drop_assertions(script);
   return script;
+}
+
+std::optional<script::Script> with_first_write(const script::Script& original, script::Script candidate) {
+  const auto writes = [](const script::Step& step) {
+    const auto* invoke = std::get_if<script::Invoke>(&step.action);
+    return invoke != nullptr && invoke->call.f == "write" && invoke->expectation.types.size() == 1;
+  };
+  const script::Step* write = before_faults(original, writes);
+  if (write == nullptr || before_faults(candidate, writes) != nullptr) return candidate;
+  const script::Step* wait = before_faults(
+      candidate, [](const script::Step& step) { return script::awaited<script::Leader>(step) != nullptr; });
+  if (wait == nullptr) return std::nullopt;
+  script::Step added = *write;
+  call_in(added)->at = script::awaited<script::Leader>(*wait)->name;
+  candidate.steps.insert(candidate.steps.begin() + (wait - candidate.steps.data()) + 1, added);
+  return candidate;
 }
 
 bool keeps_preconditions(const script::Script& original, const script::Script& candidate) {

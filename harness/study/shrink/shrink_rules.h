@@ -9,6 +9,8 @@
 
 #pragma once
 
+#include <optional>
+
 #include "harness/record/results/results.h"
 #include "harness/spec/script/script.h"
 
@@ -20,6 +22,10 @@ inline constexpr const char* regression_name = "regression";  // of the scenario
 bool needs_control(const Results& failure);
 
 script::Script as_shrunk_scenario(script::Script script, const Results& failure);
+
+// A run in which nothing was written is inconclusive unless it fails. So if `original` writes before its first fault,
+// `candidate` gets that write after its first wait for a leader. nullopt: it has no such wait.
+std::optional<script::Script> with_first_write(const script::Script& original, script::Script candidate);
 
 // Whether `candidate` demands service only without partitions, or under those under which `original` does.
 bool keeps_preconditions(const script::Script& original, const script::Script& candidate);

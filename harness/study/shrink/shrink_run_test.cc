@@ -38,6 +38,18 @@ TEST(ShrunkScenarios, KeepTheStepsStrictOnlyIfAStepFoundTheFailure) {
   }
 }
 
+TEST(ShrunkScenarios, KeepAWriteBeforeTheirFirstFault) {
+  const std::string first = "{await: {leader: L}}, ", later = "{await: {leader: M}}, ", kill = "{kill: n1}";
+  const auto write = [](const std::string& node) { return "{invoke: {at: " + node + ", write: 1}}, "; };
+  const auto completed = [](const std::string& original, const std::string& candidate) {
+    return with_first_write(script_with_steps(original), script_with_steps(candidate));
+  };
+  EXPECT_EQ(completed(first + write("L") + later + kill, later + kill), script_with_steps(later + write("M") + kill));
+  EXPECT_EQ(completed(first + write("L") + kill, write("n2") + kill), script_with_steps(write("n2") + kill));
+  EXPECT_EQ(completed(first + write("L") + kill, kill), std::nullopt);
+  EXPECT_EQ(completed(first + kill + ", " + write("L") + kill, kill), script_with_steps(kill));
+}
+
 TEST(ShrunkScenarios, DemandNoServiceUnderANewPartition) {
   const std::string out = "{drop: {as: out, from: n1, to: n2}}, ", back = "{drop: {as: back, from: n2, to: n1}}, ";
   const std::string write = "{invoke: {at: n3, write: 1}}";

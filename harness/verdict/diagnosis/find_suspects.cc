@@ -146,15 +146,16 @@ class Diagnosis {
 std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest, const RunDirectory& folder,
                                        int nodes) {
   if (results.fingerprint.empty()) return {};
-  const std::filesystem::path file = folder.experiments();
-  Experiments experiments;
-  try {
-    if (exists(file)) experiments = experiments_from_json(read_file(file), file.string());
-  } catch (const ConfigError& damage) {
-    os::log_warning("{}", damage.what());  // the verdict does not depend on the file
-  }
   const std::vector<std::string> voters = nemesis::VotingGroup::of_cluster(node_names(nodes)).voters();
-  return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments);
+  return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments_in(folder));
+}
+
+Experiments experiments_in(const RunDirectory& folder) try {
+  const std::filesystem::path file = folder.experiments();
+  return exists(file) ? experiments_from_json(read_file(file), file.string()) : Experiments();
+} catch (const ConfigError& damage) {
+  os::log_warning("{}", damage.what());  // the verdict does not depend on the file
+  return {};
 }
 
 Causality causality_in(const RunDirectory& folder) {

@@ -9,6 +9,7 @@
 #include "harness/record/events/history_digest.h"
 #include "harness/record/results/results.h"
 #include "harness/verdict/diagnosis/causality.h"
+#include "harness/verdict/diagnosis/experiments.h"
 
 namespace ordeal::harness {
 
@@ -18,6 +19,8 @@ namespace ordeal::harness {
 std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest, const RunDirectory& folder,
                                        int nodes);
 
-Causality causality_in(const RunDirectory& folder);  // empty if the run has no such file
+// Empty if the run has no such file.
+Experiments experiments_in(const RunDirectory& folder);
+Causality causality_in(const RunDirectory& folder);
 
 }  // namespace ordeal::harness
