@@ -95,7 +95,7 @@ class Reports(Project):
         self.expect(1, "scenario", self.scenario(write(1)), "--run-dir=failed")
         for condition, is_simulated, says in [
                 ("true", False, "simulator first.* fails with.* measuring the result in real time steps"),
-                ("[ ! -d /run/ordeal-home ]", False, "did not recur in the simulator.* fails with"),
+                ("[ ! -d /run/ordeal-home ]", False, "did not show the failure.* fails with"),
                 ("[ -d /run/ordeal-home ]", True, "starting again in real time.* only in the simulator")]:
             alarm_if(condition)
             output = self.expect(0, "shrink", "failed", "--regression", says=says)

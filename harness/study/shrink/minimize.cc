@@ -413,16 +413,9 @@ Script up_to_time(Script of_plan, script::Duration end) {
 }
 
 Script with_only_faults(Script script, const std::set<std::string>& kinds) {
-  for (Step& step : std::exchange(script.steps, {})) {
-    if (const auto* inject = std::get_if<Inject>(&step.action);
-        inject && !kinds.contains(nemesis::kind_of(inject->fault))) {
-      if (!inject->duration || !inject->name.empty() || inject->is_scheduled()) continue;
-      step.action = script::Await{script::Elapsed{*inject->duration}};
-    }
-    script.steps.push_back(std::move(step));
-  }
-  remove_steps(script, in_lines(0, 0));  // only the steps that name a removed fault
-  return script;
+  return without_faults(std::move(script), [&](const Step& step) {
+    return std::holds_alternative<Inject>(step.action) && !kinds.contains(fault_kind_of(step));
+  });
 }
 
 }  // namespace ordeal::harness

@@ -62,8 +62,7 @@ class Shrinker {
   }
 
  private:
-  // Simulated waits cost nothing. But a simulator that needs longer than the recorded run to show the failure is no
-  // gain.
+  // Simulated waits cost nothing, but each system call costs more. So this gives up if the simulator is the slower one.
   Measured search_in_simulator() {
     if (is_simulated_ || !options_.may_simulate || !run_.test.settings().hosts.empty()) return {};
     const std::chrono::nanoseconds attempt = run_.results->ended + std::chrono::seconds(10);
@@ -75,7 +74,7 @@ class Shrinker {
     end_of_attempt_ = Clock::time_point::max();
     all_runs_ = {};
     if (best.rate.failed == 0 && !interrupted())
-      options_.report("the failure did not recur in the simulator; continuing in real time");
+      options_.report("the simulator did not show the failure quickly; continuing in real time");
     return best;
   }
 
@@ -94,8 +93,8 @@ class Shrinker {
     Measured first = run_.test.policy.is_schedule ? reproduce_plan() : reproduce_steps(run_.test.script);
     if (first.rate.failed > 0 && run_.test.policy.is_schedule && options_.is_regression)
       first = reproduce_steps(steps_of(first.script));
-    if (first.rate.failed == 0) return {};
-    end_of_attempt_ = Clock::time_point::max();
+    if (first.rate.failed == 0 || (is_attempt() && is_slower_than_real_time_)) return {};
+    if (is_attempt()) end_of_attempt_ = start_ + options_.budget / 6 * 5;
     const auto reduce = [&](Script script, const StillFails& fails) {
       const StillFails test = [&](const Script& candidate, const std::string& change) {
         const auto completed = options_.is_regression ? with_first_write(first.script, candidate) : candidate;
@@ -205,7 +204,8 @@ class Shrinker {
     slowest_failure_ = std::chrono::seconds(2);
     int idle = 0;
     const auto record = [&](const RunSpec& spec, const RunOutcome& outcome) {
-      has_run_ |= is_simulated_ == run_.test.clock.is_simulated;
+      has_run_ |= !is_attempt();
+      if (outcome.results) is_slower_than_real_time_ = outcome.cpu > outcome.results->ended + std::chrono::seconds(2);
       if (outcome.status != RunStatus::failed) return;
       if (options_.is_regression && !fault_effects_in(RunDirectory(spec.directory), test->settings()).suffice) ++idle;
       const auto load = outcome.results->load_ended - outcome.results->load_began;
@@ -234,6 +234,7 @@ class Shrinker {
     return rate;
   }
 
+  bool is_attempt() const { return is_simulated_ != run_.test.clock.is_simulated; }  // to use the simulator
   bool is_valid(const Script& candidate) const { return make_candidate_(run_.test, candidate).has_value(); }
 
   // The first run may end late, so that even the smallest budget gives a result.
@@ -286,12 +287,12 @@ class Shrinker {
   const Leads& leads_;
   const ShrinkOptions& options_;
   const Clock::time_point start_ = Clock::now();
-  Clock::time_point end_of_attempt_ = Clock::time_point::max();  // to reproduce the failure in the simulator
+  Clock::time_point end_of_attempt_ = Clock::time_point::max();  // in the simulator
   const BatchOptions batch_{
       options_.batch.jobs, options_.batch.program, [this] { return interrupted(); }, {}, options_.batch.observe};
   MakeCandidate make_candidate_ = candidate_of_steps;
   bool is_simulated_ = run_.test.clock.is_simulated;
-  bool has_run_ = false, has_failed_control_ = false, needs_faults_ = false;
+  bool has_run_ = false, is_slower_than_real_time_ = false, has_failed_control_ = false, needs_faults_ = false;
   std::size_t steps_before_ = 0;
   Rate all_runs_;
   std::uint64_t seeds_used_ = 0;             // no seed is used twice, or the search would adapt the script to it
