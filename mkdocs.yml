@@ -68,9 +68,9 @@ nav:
       - results/other-systems.md
       - results/mutation-score.md
       - results/diagnosis.md
+      - results/shrinking.md
       - results/deterministic-mode.md
       - results/checker-benchmarks.md
-      - results/raftd-benchmarks.md
       - results/campaign-costs.md
   - Internals:
       - internals/architecture.md

@@ -14,6 +14,7 @@ import json
 import re
 import subprocess
 import sys
+from collections.abc import Callable
 from functools import cache
 from pathlib import Path
 
@@ -32,6 +33,7 @@ HELP_BOILERPLATE = re.compile("|".join([
     r"^  -h,--help .*\n",
     r"^(Positionals|Options):\n",
     r"^Example: .*\n( .*\n)*",  # the guides have examples
+    r"^(Removes|Injects|A deterministic|A bundle|Repeats|Verifies) .*\n(\w.*\n)*",  # and they explain these commands
     r"^Models and their operations.*\n( .*\n)*",  # reference/models.md lists them
     r"\s+\(default:\s+store\)\s+\(environment:\s+ORDEAL_STORE\)",  # in the table of environment variables
     rf"^  \d+ +({'|'.join(GENERAL_EXIT_CODES)})\n",
@@ -109,6 +111,42 @@ def help_sections(ordeal: str) -> str:
     return sections + "## Shared flags\n\n" + text_block("\n".join(groups.values()))
 
 
+def grouped_lists(table: str, as_item: Callable[[str, str], str]) -> dict[str, list[str]]:
+    """The rows of a table with three columns, by their first cell. An empty cell continues the group above it."""
+    groups: dict[str, list[str]] = {}
+    group = ""
+    for row in table.splitlines()[2:]:
+        first, second, third = (cell.strip() for cell in row.strip("|").split(" | ", 2))
+        group = first or group
+        groups.setdefault(group, []).append(as_item(second, third))
+    return groups
+
+
+def fault_lists(table: str) -> str:
+    """One list for each group. Groups with equal entries share theirs."""
+    titles: dict[str, list[str]] = {}
+    for title, items in grouped_lists(table, lambda name, text: f"- {name}: {text}\n").items():
+        titles.setdefault("".join(items).replace(" (default: none)", ""), []).append(title)
+    return "".join(f"**{', '.join(names)}**\n\n{items}\n" for items, names in titles.items())
+
+
+def without_faults(steps: str, faults: str) -> str:
+    """Replaces the rows that the list of faults repeats."""
+    is_fault = {row: row.split(" | ")[-1] in faults for row in steps.splitlines()}
+    names = ", ".join(row.split()[1] for row in is_fault if is_fault[row] and "`" in row)
+    others = [row for row in is_fault if not (is_fault[row] and "`" in row)]
+    return "\n".join([*others, f"| {names} | map | Inject this [fault](#faults) |"])
+
+
+def scenario_list(table: str) -> str:
+    return "".join(f"- {name}: {text}\n" for name, text in re.findall(r"(?m)^\| (`\S+`) \| (.*) \|$", table))
+
+
+def alias_lists(table: str) -> str:
+    groups = grouped_lists(table, lambda old, current: f"{old} is {current}")
+    return "".join(f"- {title}: {', '.join(items)}\n" for title, items in groups.items())
+
+
 def regenerated(text: str, ordeal: str) -> str:
     def fill(block: re.Match[str]) -> str:
         command, *arguments = block[2].split()
@@ -116,6 +154,13 @@ def regenerated(text: str, ordeal: str) -> str:
             content = key_tables.table(json.loads(output_of(ordeal, command, arguments[0])), arguments[1:])
         else:
             content = help_sections(ordeal) if command == "help" else output_of(ordeal, command, *arguments)
+        layouts: dict[str, Callable[[str], str]] = {
+            "list faults --markdown": fault_lists,
+            "list aliases --markdown": alias_lists,
+            "list scenarios --markdown": scenario_list,
+            "schema scenario steps": lambda steps: without_faults(steps, output_of(ordeal, "list", "faults", "--markdown")),
+        }
+        content = layouts[block[2]](content) if block[2] in layouts else content
         return f"{block[1]}\n{content.strip()}\n\n{block[3]}"  # mkdocs needs blank lines around a table
 
     return BLOCK.sub(fill, text)
