@@ -176,6 +176,7 @@ History JsonLinesStream::fetch(const std::function<bool(const CompactEvent&)>& w
       --lines_;  // scan() has counted this line already, and a message would name the next one
       out.push_back(parse_here(before.substr(0, before.find('\n'))));
       ++lines_;
+      out.back().index = event.index;  // of a line without one, the parser would give the next
     } else {
       std::optional<Event> full = parse();
       if (!full || full->index > last) break;

@@ -283,6 +283,19 @@ TEST(JsonLinesStream, FetchesFullEventsAndVisitsAllOfThem) {
   EXPECT_EQ(stream->next()[0].index, reduced(history)[0].index) << "a fetch rewinds";
 }
 
+TEST(JsonLinesStream, NumbersLinesWithoutAnIndexAlikeInEveryWayOfReading) {
+  const std::string line = R"({"process": 0, "type": "invoke", "f": "write", "key": 7, "value": 1})";
+  const std::string text = line + "\n" + line + "\r\n\n" + line + "\n" + line;
+  const History expected = read_json_lines(text, "h").events;
+  TextBytes bytes(text);
+  JsonLinesStream stream(bytes, "h");
+  EXPECT_EQ(events_of(stream), expected);
+  EXPECT_EQ(stream.fetch([](const CompactEvent&) { return true; }, 3), expected);
+  History visited;
+  stream.for_all([&](const Event& event) { visited.push_back(event); });
+  EXPECT_EQ(visited, expected);
+}
+
 TEST(OpenHistory, GivesWhatReadHistoryGives) {
   for (const std::string text : {"", "  \n", "{:process 4, :type :invoke, :f :write, :value 2}\n",
                                  "INFO  jepsen.util - 4\t:invoke\t:cas\t[3 0]\nINFO  x - y\n",
