@@ -15,7 +15,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Callable
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 
 import key_tables
@@ -130,7 +130,7 @@ def fault_lists(table: str) -> str:
     return "".join(f"**{', '.join(names)}**\n\n{items}\n" for items, names in titles.items())
 
 
-def without_faults(steps: str, faults: str) -> str:
+def without_faults(faults: str, steps: str) -> str:
     """Replaces the rows that the list of faults repeats."""
     is_fault = {row: row.split(" | ")[-1] in faults for row in steps.splitlines()}
     names = ", ".join(row.split()[1] for row in is_fault if is_fault[row] and "`" in row)
@@ -158,7 +158,7 @@ def regenerated(text: str, ordeal: str) -> str:
             "list faults --markdown": fault_lists,
             "list aliases --markdown": alias_lists,
             "list scenarios --markdown": scenario_list,
-            "schema scenario steps": lambda steps: without_faults(steps, output_of(ordeal, "list", "faults", "--markdown")),
+            "schema scenario steps": partial(without_faults, output_of(ordeal, "list", "faults", "--markdown")),
         }
         content = layouts[block[2]](content) if block[2] in layouts else content
         return f"{block[1]}\n{content.strip()}\n\n{block[3]}"  # mkdocs needs blank lines around a table

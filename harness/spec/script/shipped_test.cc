@@ -17,7 +17,7 @@ TEST(ScenarioFiles, AreNamedAfterTheirFilesAndListedInTheReference) {
   const std::vector<std::string> names = yaml_files(shipped_scenarios);
   ASSERT_THAT(names, ::testing::Not(IsEmpty()));
   for (const std::string& name : names) {
-    EXPECT_THAT(readme, HasSubstr("| `" + name + "` | " + shipped(name).script.description + " |"));
+    EXPECT_THAT(readme, HasSubstr("- `" + name + "`: " + shipped(name).script.description + "\n"));
     EXPECT_EQ(shipped(name).script.settings.name, name);
   }
 }
