@@ -37,8 +37,12 @@ class ExactShrinker {
     if (!repeats && !options_.batch.interrupted())
       options_.report("warning: a second run of the result was not identical");
     const Rate rate = repeats ? Rate{2, 2} : Rate{1, options_.batch.interrupted() ? 1 : 2};
-    return Shrunk{best->steps.size(), original_.steps.size(), rate,
-                  fmt::format("{}: {}\n{}", exactly_shrunk_mark, run_.results->fingerprint, text)};
+    return Shrunk{best->steps.size(),
+                  original_.steps.size(),
+                  rate,
+                  fmt::format("{}: {}\n{}", exactly_shrunk_mark, run_.results->fingerprint, text),
+                  /*passes_for_fix=*/0,
+                  /*is_simulated=*/true};
   }
 
  private:

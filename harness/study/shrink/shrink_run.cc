@@ -66,12 +66,12 @@ class Shrinker {
   Measured search_in_simulator() {
     if (is_simulated_ || !options_.may_simulate || !run_.test.settings().hosts.empty()) return {};
     const std::chrono::nanoseconds attempt = run_.results->ended + std::chrono::seconds(10);
-    end_of_attempt_ = Clock::now() + std::min(attempt, options_.budget / 4);
+    end_of_simulation_ = Clock::now() + std::min(attempt, options_.budget / 4);
     is_simulated_ = true;
     options_.report("trying the simulator first");
     const Measured best = search();
     is_simulated_ = false;
-    end_of_attempt_ = Clock::time_point::max();
+    end_of_simulation_ = Clock::time_point::max();
     all_runs_ = {};
     if (best.rate.failed == 0 && !interrupted())
       options_.report("the simulator did not show the failure quickly; continuing in real time");
@@ -93,8 +93,8 @@ class Shrinker {
     Measured first = run_.test.policy.is_schedule ? reproduce_plan() : reproduce_steps(run_.test.script);
     if (first.rate.failed > 0 && run_.test.policy.is_schedule && options_.is_regression)
       first = reproduce_steps(steps_of(first.script));
-    if (first.rate.failed == 0 || (is_attempt() && is_slower_than_real_time_)) return {};
-    if (is_attempt()) end_of_attempt_ = start_ + options_.budget / 6 * 5;
+    if (first.rate.failed == 0 || (tries_simulator() && is_slower_than_real_time_)) return {};
+    if (tries_simulator()) end_of_simulation_ = start_ + options_.budget / 6 * 5;
     const auto reduce = [&](Script script, const StillFails& fails) {
       const StillFails test = [&](const Script& candidate, const std::string& change) {
         const auto completed = options_.is_regression ? with_first_write(first.script, candidate) : candidate;
@@ -204,7 +204,7 @@ class Shrinker {
     slowest_failure_ = std::chrono::seconds(2);
     int idle = 0;
     const auto record = [&](const RunSpec& spec, const RunOutcome& outcome) {
-      has_run_ |= !is_attempt();
+      has_run_ |= !tries_simulator();
       if (outcome.results) is_slower_than_real_time_ = outcome.cpu > outcome.results->ended + std::chrono::seconds(2);
       if (outcome.status != RunStatus::failed) return;
       if (options_.is_regression && !fault_effects_in(RunDirectory(spec.directory), test->settings()).suffice) ++idle;
@@ -234,13 +234,13 @@ class Shrinker {
     return rate;
   }
 
-  bool is_attempt() const { return is_simulated_ != run_.test.clock.is_simulated; }  // to use the simulator
+  bool tries_simulator() const { return is_simulated_ != run_.test.clock.is_simulated; }
   bool is_valid(const Script& candidate) const { return make_candidate_(run_.test, candidate).has_value(); }
 
   // The first run may end late, so that even the smallest budget gives a result.
   bool interrupted() const {
     const Clock::time_point now = Clock::now();
-    return options_.batch.interrupted() || now > end_of_attempt_ || (has_run_ && now - start_ > options_.budget);
+    return options_.batch.interrupted() || now > end_of_simulation_ || (has_run_ && now - start_ > options_.budget);
   }
   // The rest of the budget is for measuring the result.
   bool time_is_up() const { return Clock::now() - start_ > options_.budget / 4 * 3 || interrupted(); }
@@ -287,7 +287,7 @@ class Shrinker {
   const Leads& leads_;
   const ShrinkOptions& options_;
   const Clock::time_point start_ = Clock::now();
-  Clock::time_point end_of_attempt_ = Clock::time_point::max();  // in the simulator
+  Clock::time_point end_of_simulation_ = Clock::time_point::max();  // of a failure from real time
   const BatchOptions batch_{
       options_.batch.jobs, options_.batch.program, [this] { return interrupted(); }, {}, options_.batch.observe};
   MakeCandidate make_candidate_ = candidate_of_steps;

@@ -30,9 +30,9 @@ struct ShrinkOptions {
 struct Shrunk {
   std::size_t size = 0, size_before = 0;  // in faults, or in steps
   Rate rate;
-  std::string text;          // of its file, with the rate in a comment
-  int passes_for_fix = 0;    // of a regression test: this many passes in a row are unlikely without a fix
-  bool is_simulated = true;  // the rate was measured in the simulator
+  std::string text;           // of its file, with the rate in a comment
+  int passes_for_fix = 0;     // of a regression test: this many passes in a row are unlikely without a fix
+  bool is_simulated = false;  // the rate was measured in the simulator
 };
 
 // Both are empty if the failure is too rare, which has then been reported.
