@@ -64,10 +64,11 @@ class ServerReader {
         return lead(event);
       case append:
         return store_entries(event);
-      case truncate:
-        return remove_from(event.index, /*by_restart=*/false);
+      case truncate:  // a server may store a snapshot first, and then clear the log that it replaces
+        return remove_from(std::max(event.index, log_.snapshot + 1), /*by_restart=*/false);
       case snapshot:
         install(event);
+        log_.snapshot = event.index;
         [[fallthrough]];
       case commit:
       case apply:
@@ -312,6 +313,7 @@ class ServerReader {
       process_.removal = Entry{{index, range.term}, origin};
     }
     log_.synced = std::min(log_.synced, index - 1);
+    log_.snapshot = std::min(log_.snapshot, index - 1);
     if (index <= committed()) log_.committed.reset();
   }
 
@@ -366,7 +368,7 @@ class ServerReader {
   };
   struct Log {
     TermLog terms{};
-    std::uint64_t synced = 0;
+    std::uint64_t synced = 0, snapshot = 0;  // the last index of each
     std::optional<Entry> committed{};
   };
   struct LoggedVoters {
