@@ -60,7 +60,7 @@ class Pages(Project):
         self.assert_first_screen(f"{name}-run", sentence, *in_report)
 
     def test_a_stale_read_is_told_with_its_nodes(self):
-        self.follow_failure("safety", "stale", [write(1), write(2), READ],
+        self.follow_failure("safety", "sometimes-stale", [write(1), write(2), READ],
                             r"stale read: n1 returned 1 for key \S+, after n1 had acknowledged the write of 2",
                             "INVALID")
 
