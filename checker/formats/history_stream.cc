@@ -12,6 +12,8 @@
 #include "checker/formats/foreign/dbcop.h"
 #include "checker/formats/foreign/etcd_report.h"
 #include "checker/formats/foreign/foreign_history.h"
+#include "checker/formats/foreign/record_words.h"
+#include "checker/formats/foreign/records.h"
 #include "checker/formats/held_history.h"
 #include "checker/formats/jepsen/edn.h"
 #include "checker/formats/json/json_lines.h"
@@ -159,7 +161,18 @@ class FormatTrials {
   bool is_certain_ = false;  // the events cannot be another program's: there are calls, or only the nemesis so far
 };
 
-// nullopt: some file is not a log of events with the standard fields.
+// Events keep only the integer part of a time, so a merge would treat a whole second as one moment.
+bool has_fractional_times(const NamedText& file, ReadMemory memory) try {
+  const auto is_fractional = [](const Field& field) {
+    return field.second.get_if<double>() != nullptr && meaning_of_name(field.first, Side::top).role == Role::time;
+  };
+  return std::ranges::any_of(records_in(file.text, file.name, memory).all,
+                             [&](const Record& record) { return std::ranges::any_of(record.fields, is_fractional); });
+} catch (const FormatError&) {  // Jepsen's text log has no records
+  return false;
+}
+
+// nullopt: some file is not a log of events with the standard fields and integer times.
 std::optional<std::vector<HistoryFile>> read_event_logs(const std::vector<NamedText>& files, ReadMemory memory) {
   std::vector<HistoryFile> logs;
   try {
@@ -169,6 +182,7 @@ std::optional<std::vector<HistoryFile>> read_event_logs(const std::vector<NamedT
         return one.type == EventType::invoke || one.process == nemesis_process;
       };
       if (std::ranges::none_of(events, is_call) || events.back().time.count() == 0) return std::nullopt;
+      if (has_fractional_times(file, memory)) return std::nullopt;
     }
   } catch (const FormatError&) {
     return std::nullopt;

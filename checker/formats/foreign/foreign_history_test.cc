@@ -66,6 +66,10 @@ TEST(ForeignHistories, HaveOtherWordsForTheSame) {
        R"({"process":0,"type":"call","f":"SET","value":3}
 {"process":0,"type":"return","f":"Write","value":3})",
        write},
+      {"only the key has another name",
+       R"({"process":0,"type":"invoke","f":"write","value":3,"k":"x"}
+{"process":0,"type":"ok","f":"write","value":3,"k":"x"})",
+       "0 invoke write x=3; 0 ok write x=3"},
       {"a timeout, and a client that goes on",
        R"({"process":0,"type":"invoke","f":"write","value":3}
 {"process":0,"type":"timeout","f":"write","value":3}

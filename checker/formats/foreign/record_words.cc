@@ -203,11 +203,12 @@ bool is_zero_value(const Value& value) {
 
 std::optional<Role> role_that_changes(const Event& event, std::string_view name, const Value& value) {
   const bool calls_put = event.type == EventType::invoke && (event.f == "put" || event.f == "write");
-  if (event.process == nemesis_process || (event.type != EventType::ok && event.f != "cas" && !calls_put))
-    return std::nullopt;
+  if (event.process == nemesis_process) return std::nullopt;
   const NameMeaning meaning = meaning_of_name(name, Side::top);
   bool changes = false;
-  if (calls_put) {
+  if (meaning.role == Role::key) {
+    changes = !event.key && !value.is_nil();
+  } else if (calls_put) {
     changes = meaning.role == Role::version && !value.is_nil();
   } else if (meaning.role == Role::expected) {
     changes = event.f == "cas" && event.type == EventType::invoke && event.value.get_if<List>() == nullptr;

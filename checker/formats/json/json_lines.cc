@@ -51,7 +51,6 @@ Event parse_json_event(Cursor& cursor, std::uint64_t next_index, UnreadFields& u
   parse_json_fields(cursor, [&](const std::string& name, std::size_t name_at) {
     const EventField field = event_field_named(name);
     if (field == EventField::none) {
-      unread.note(name);
       cursor.expect_document();  // as in {"test": "mine", "history": [...]}, which another reader handles
       others.emplace_back(name, parse_json(cursor));
       cursor.expect_document(false);
@@ -61,12 +60,19 @@ Event parse_json_event(Cursor& cursor, std::uint64_t next_index, UnreadFields& u
     const std::size_t value_at = cursor.at();
     builder.set(field, parse_json(cursor), cursor, value_at);
   });
+  for (const auto& [name, value] : others) {
+    if (!builder.has(EventField::time) && meaning_of_name(name, Side::top).role == Role::time) {
+      builder.set(EventField::time, value, cursor, event_at);
+    } else {
+      unread.note(name);
+    }
+  }
   Event event = builder.finish(cursor, event_at, next_index);
   for (const auto& [name, value] : others) {
     const std::optional<Role> role = role_that_changes(event, name, value);
     if (!role) continue;
     cursor.fail_at(event_at, fmt::format("an event whose field \"{}\" is {}", printable(name), in_words(value)),
-                   fmt::format("only type and value to describe the operation; to read this field too, pass {}",
+                   fmt::format("only type, key and value to describe the operation; to read this field too, pass {}",
                                field_flag({.role = *role, .path = name})));
   }
   // Only Maelstrom's [name, text] form: the plain errors of our own runs keep their meaning.

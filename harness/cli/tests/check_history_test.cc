@@ -464,6 +464,8 @@ TEST_F(OrdealCheck, MergesOneFilePerClient) {
   // Each format holds one operation with its name, value, start and end.
   const std::vector<std::string> formats = {
       "op,value,start,end\n{0},{1},{2},{3}\n", "type,op,value,ts\ncall,{0},{1},{2}.5\nreturn,,{1},{3}.5\n",
+      R"({{"process":0,"type":"invoke","f":"{0}","value":{1},"time":1700000000.{2}}}
+         {{"process":0,"type":"ok","f":"{0}","value":{1},"time":1700000000.{3}}})",
       R"([{{"client":{2},"op":"{0}","value":{1},"start":{2},"end":{3}}}])",
       "{{:process 0 :type :invoke :f :{0} :value {1} :time {2}}}{{:process 0 :type :ok :f :{0} :value {1} :time {3}}}"};
   const std::string others = fmt::format("{0}/a {0}/b", folder_.string());
@@ -478,6 +480,20 @@ TEST_F(OrdealCheck, MergesOneFilePerClient) {
   }
   EXPECT_EQ(check("c", edn("0 invoke read; 0 ok read 2"), others).exit_code, 254) << "no timestamps";
   EXPECT_EQ(check("c", "a note", others).exit_code, 254) << "not a history";
+}
+
+TEST_F(OrdealCheck, NoticesLinesOutOfOrderWhateverTheirTimeIsCalled) {
+  constexpr const char* operation = R"({{"process":{0},"type":"invoke","f":"{1}","value":{2},"{3}":{4}0}}
+    {{"process":{0},"type":"ok","f":"{1}","value":{2},"{3}":{4}1}}
+    )";
+  for (const char* name : {"time", "timestamp", "ts"}) {
+    const auto reading_at = [&](int time) {
+      return fmt::format(operation, 0, "write", 1, name, 1) + fmt::format(operation, 0, "write", 2, name, 3) +
+             fmt::format(operation, 1, "read", 1, name, time);
+    };
+    EXPECT_EQ(check("h", reading_at(2), "").exit_code, 2) << name;
+    EXPECT_EQ(check("h", reading_at(4), "").exit_code, 1) << name;
+  }
 }
 
 using Exchange = std::pair<std::string, std::string>;
