@@ -22,6 +22,7 @@ status:
   log_base: log_base
 election-timeout: 2s  # The library measures heartbeats in whole seconds.
 elects-within: 30s
+quorums: flexible  # Two of four voters commit, and three elect a leader.
 knobs:
   snapshots:
     usual: []

@@ -106,8 +106,13 @@ void adapt_reads(std::vector<Step>& steps, const Target& target) {
   }
 }
 
-// A node that is cut off from its group may still reach the leader through other nodes, and so may a client.
-void allow_other_routes(std::vector<Step>& steps) {
+// With roles, a node that is cut off from its group may still reach the leader through other nodes, and so may a
+// client. With flexible quorums, two of four voters may commit.
+bool minority_may_serve(const Plan& settings, const Target& target) {
+  return !target.roles.empty() || (target.has_flexible_quorums && settings.nodes + settings.spares > 3);
+}
+
+void allow_success(std::vector<Step>& steps) {
   constexpr auto ok = checker::EventType::ok;
   for (Step& step : steps) {
     Expectation* expectation = expectation_in(step);
@@ -177,7 +182,7 @@ void adapt(Script& script, const Target& target) {
     step.action = Await{Elapsed{sleep->duration + sleep->election_timeouts * election_timeout(script, target)}};
   }
   if (!script.strict) relax(script, target);
-  if (!target.roles.empty()) allow_other_routes(script.steps);
+  if (minority_may_serve(settings, target)) allow_success(script.steps);
   split_assertions(script.steps, target);
   adapt_reads(script.steps, target);
   adapt_keys(script, target);

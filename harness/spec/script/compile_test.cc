@@ -235,6 +235,21 @@ TEST(Compile, ExpectsNoMoreOfAReadThanTheTargetsConsistencyModelGuarantees) {
   }
 }
 
+TEST(Compile, LetsFewerThanAMajorityCommitOnlyWithFlexibleQuorums) {
+  const struct {
+    const char* size;
+    bool is_flexible, may_succeed;
+  } table[] = {
+      {"nodes: 4", true, true}, {"spares: 1", true, true}, {"nodes: 3", true, false}, {"nodes: 4", false, false}};
+  for (const auto& row : table) {
+    Target target = load_target("raftd", ORDEAL_CONFIGS);
+    target.has_flexible_quorums = row.is_flexible;
+    const Scenario scenario = scenario_with(std::string("  - invoke: {at: L, write: 1, assert: fail}\n") + row.size);
+    const Invoke write = std::get<Invoke>(compile(scenario, target).script.steps.back().action);
+    EXPECT_EQ(std::ranges::count(write.expectation.types, checker::EventType::ok) > 0, row.may_succeed) << row.size;
+  }
+}
+
 TEST(Compile, UsesNoCounterOnATargetThatAllowsStaleReads) {
   Target target = load_target("raftd", ORDEAL_CONFIGS);
   target.promises = {{"", {"linearizable-writes"}}};

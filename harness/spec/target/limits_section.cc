@@ -118,6 +118,9 @@ void describe_limits(Keys& keys, Target& target) {
            "With `memory`, the system [keeps nothing on disk](#limits)");
   keys.add("leases", target.always_reads_by_lease, a_choice("lease policy", {{"on-request", false}, {"always", true}}),
            "With `always`, reads in every mode may rely on a lease, so generated tests change only wall clocks");
+  keys.add("quorums", target.has_flexible_quorums,
+           a_choice("kind of quorum", {{"majority", false}, {"flexible", true}}),
+           "With `flexible`, scenarios allow two of four voters to commit");
   keys.add_section("unsupported", bound_to(describe_unsupported, target), "[What the system cannot do](#limits)");
   keys.add_section("limits", bound_to(describe_sizes, target),
                    "[How much data](#value-and-state-sizes) generated tests store");

@@ -146,6 +146,7 @@ struct Target {
   nemesis::Range<int> nodes{1, 250};         // the cluster sizes that work, including spares
   bool is_volatile = false;                  // it keeps nothing on disk, so no node may ever be restarted
   bool always_reads_by_lease = false;        // whatever the read mode
+  bool has_flexible_quorums = false;         // a commit may need fewer voters than an election
   std::vector<std::string> unsupported_workloads{}, unsupported_faults{};
   Limits limits{};
   std::string build{};  // the file or directory that identifies the build; empty: derived from the command
