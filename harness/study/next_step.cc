@@ -46,8 +46,7 @@ CommandArguments step_after(const RunDirectory& run) try {
   if (is_shrunk || exists(run.not_shrunk()) || results.plan == regression_name || needs_control(results))
     return {"report", path, "--bundle"};
   constexpr int runs_to_shrink = 30;
-  const auto budget =
-      std::chrono::ceil<std::chrono::minutes>(runs_to_shrink * (results.load_ended - results.load_began));
+  const auto budget = std::chrono::ceil<std::chrono::minutes>(runs_to_shrink * results.ended);
   return {"shrink", path, "--regression", "--budget",
           std::to_string(std::clamp<std::int64_t>(budget.count(), 2, 30)) + "m"};
 } catch (const std::runtime_error&) {  // the results are missing or damaged
