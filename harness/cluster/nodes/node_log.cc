@@ -32,6 +32,7 @@ os::Descriptor append_mark(const std::filesystem::path& path, std::string_view t
 // The stacks of a hundred goroutines fit into the default of `farthest`, which is in bytes.
 std::vector<std::string> tail(const std::filesystem::path& path, std::uint64_t begin, std::size_t at_most,
                               std::uint64_t farthest = 64 << 10) {
+  if (at_most == 0) return {};
   const os::Descriptor file = os::open_file(path);
   const std::uint64_t from = std::max(begin + farthest, file.size()) - farthest;
   const std::string bytes = file.read_at(from, std::max(file.size(), from) - from);
