@@ -12,7 +12,7 @@ grep -qsE 'bookworm|trixie|noble|oracular|plucky' /etc/os-release ||
   build_packages+=(libboost-process-dev libboost-filesystem-dev)
 install_packages=(help2man)  # writes the man pages
 packaging_packages=(dpkg-dev file patchelf)
-test_packages=(libgtest-dev libgmock-dev gdb strace git patch mkdocs protobuf-compiler
+test_packages=(libgtest-dev libgmock-dev gdb strace git patch curl mkdocs protobuf-compiler
   python3-h2 python3-protobuf python3-grpcio python3-jsonschema python3-yaml)
 # Debian 12 and 13 both have LLVM 19, so the linters give the same result on both.
 lint_packages=(clang-format-19 clang-tidy-19 clang-19 libclang-19-dev llvm-19-dev shellcheck flake8 mypy)
