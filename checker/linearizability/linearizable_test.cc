@@ -94,7 +94,7 @@ TEST(Linearizable, ExplainsARegisterViolationInASentence) {
        "Unexpected value on key 7: process 2 read 9 (events 2 to 3), but no operation had written 9 by then."},
       {"0 invoke write 9; 0 fail write; 2 invoke read; 2 ok read 9",
        "Dirty read on key 7: process 2 read 9 (events 2 to 3), but process 0's write of 9 (events 0 to 1) failed, and "
-       "a failed write must have no effect. No other operation could have written 9 by then."},
+       "a failed write must have no effect. Only failed operations had tried to write 9 by then."},
       {"2 invoke read; 2 ok read 9",
        "Unexpected value on key 7: process 2 read 9 (events 0 to 1), but no operation had written 9 by then."},
       {"0 invoke write 12; 0 ok write; 2 invoke read; 2 ok read [12]",

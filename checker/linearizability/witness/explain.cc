@@ -86,7 +86,8 @@ class RegisterStory {
       if (written == nullptr || &operation == &source(refused_)) continue;
       if (*written == seen) {  // this write failed, or it would count as a writer
         return fmt::format(
-            "{}, but {} failed, and a failed {} must have no effect. No other operation could have written {} by then.",
+            "{}, but {} failed, and a failed {} must have no effect. Only failed operations had tried to write {} by "
+            "then.",
             what_happened(dirty_read), with_time(operation), operation.call->f, in_words(seen));
       }
       if (const std::string why = why_not_equal(seen, *written); !why.empty()) {
