@@ -32,6 +32,12 @@ const List* tuple_in(const Event& event) {
   return holds_two || event.type != EventType::invoke ? tuple : nullptr;
 }
 
+// A call that also has a key in a field is a tuple only if the two keys agree.
+const List* tuple_in_call(const Event& call) {
+  const List* tuple = tuple_in(call);
+  return tuple != nullptr && call.key && *call.key != name_of(tuple->front()) ? nullptr : tuple;
+}
+
 Value value_of_pair(const List& tuple) {
   return tuple.size() == 3 ? Value(List{tuple[1], tuple[2]}) : Value(tuple[1]);
 }
@@ -94,9 +100,9 @@ bool KeyedValues::take(Event& event) {
   if (event.process == nemesis_process) return true;
   const bool is_call = event.type == EventType::invoke;
   if (form_.has_keys) {
-    const List* tuple = tuple_in(event);
+    const List* tuple = is_call ? tuple_in_call(event) : tuple_in(event);
     const auto call = is_call ? called_.end() : called_.find(event.process);
-    if (is_call && (tuple == nullptr || event.key)) return false;
+    if (is_call && tuple == nullptr) return false;
     if (!is_call && call == called_.end()) return true;  // a completion without a call, which the checker reports
     std::string key = is_call ? name_of(tuple->front()) : std::move(call->second);
     if (tuple != nullptr && (is_call || name_of(tuple->front()) == key)) event.value = value_of_pair(*tuple);
@@ -118,7 +124,7 @@ ValueForm value_form(HistoryStream& history) {
   std::size_t left = enough_events;
   history.for_each([&](const Event& event) {
     if (event.process == nemesis_process || event.type != EventType::invoke) return --left > 0;
-    const List* tuple = event.key ? nullptr : tuple_in(event);
+    const List* tuple = tuple_in_call(event);
     const Value value = tuple == nullptr ? event.value : value_of_pair(*tuple);
     all.has_keys = all.has_keys && tuple != nullptr;
     all.has_versions = all.has_versions && has_version(value);

@@ -70,6 +70,18 @@ TEST(ForeignHistories, HaveOtherWordsForTheSame) {
        R"({"process":0,"type":"invoke","f":"write","value":3,"k":"x"}
 {"process":0,"type":"ok","f":"write","value":3,"k":"x"})",
        "0 invoke write x=3; 0 ok write x=3"},
+      {"the same in EDN",
+       "{:process 0 :type :invoke :f :write :value 3 :k :x} {:process 0 :type :ok :f :write :value 3 :k :x}",
+       "0 invoke write x=3; 0 ok write x=3"},
+      {"the usual name of the key takes precedence",
+       "{:process 0 :type :invoke :f :read :key :x :object 1} {:process 0 :type :ok :f :read :object 1 :key :x}",
+       "0 invoke read x=nil; 0 ok read x=nil"},
+      {"a key both in a field and in Jepsen's tuple",
+       "{:process 0 :type :invoke :f :read :k 7 :value [7 nil]} {:process 0 :type :ok :f :read :k 7 :value [7 3]}",
+       "0 invoke read 7=nil; 0 ok read 7=3"},
+      {"a pair that is no tuple, because it begins with another key",
+       "{:process 0 :type :invoke :f :read :k 7 :value [8 nil]} {:process 0 :type :ok :f :read :k 7 :value [8 3]}",
+       "0 invoke read 7=[8, nil]; 0 ok read 7=[8, 3]"},
       {"a timeout, and a client that goes on",
        R"({"process":0,"type":"invoke","f":"write","value":3}
 {"process":0,"type":"timeout","f":"write","value":3}

@@ -7,6 +7,7 @@
 
 #include "checker/formats/derived/derived_stream.h"
 #include "checker/formats/event_fields.h"
+#include "checker/formats/foreign/record_words.h"
 #include "checker/formats/jepsen/edn_forms.h"
 #include "checker/formats/jepsen/maelstrom_errors.h"
 #include "checker/formats/json/json_lines.h"
@@ -25,6 +26,7 @@ Event parse_event(Cursor& cursor, std::uint64_t index) {
   EventBuilder builder;
   builder.allow_no_process();
   bool independent = false;
+  std::optional<Value> other_key, other_time;  // under a name such as :k or :timestamp
   parse_edn_fields(cursor, [&](const std::string& name, std::size_t) {
     skip_edn(cursor);
     const std::size_t value_at = cursor.at();
@@ -32,8 +34,15 @@ Event parse_event(Cursor& cursor, std::uint64_t index) {
     cursor.expect_document(field == EventField::none);  // as in {:history [...]}, which another reader handles
     Value value = parse_edn(cursor);
     if (name == "independent") independent = value == Value(true);
-    if (field != EventField::none && field != EventField::index) builder.set(field, std::move(value), cursor, value_at);
+    if (field == EventField::none) {
+      const std::optional<Role> role = meaning_of_name(name, Side::top).role;
+      if (role == Role::key || role == Role::time) (role == Role::key ? other_key : other_time) = std::move(value);
+    } else if (field != EventField::index) {
+      builder.set(field, std::move(value), cursor, value_at);
+    }
   });
+  if (other_key && !builder.has(EventField::key)) builder.set(EventField::key, *other_key, cursor, event_at);
+  if (other_time && !builder.has(EventField::time)) builder.set(EventField::time, *other_time, cursor, event_at);
   Event event = builder.finish(cursor, event_at, index);
   const List* tuple = independent ? event.value.get_if<List>() : nullptr;
   if (tuple != nullptr && tuple->size() == 2) {

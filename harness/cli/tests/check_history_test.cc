@@ -483,16 +483,21 @@ TEST_F(OrdealCheck, MergesOneFilePerClient) {
 }
 
 TEST_F(OrdealCheck, NoticesLinesOutOfOrderWhateverTheirTimeIsCalled) {
-  constexpr const char* operation = R"({{"process":{0},"type":"invoke","f":"{1}","value":{2},"{3}":{4}0}}
+  constexpr std::string_view in_json = R"({{"process":{0},"type":"invoke","f":"{1}","value":{2},"{3}":{4}0}}
     {{"process":{0},"type":"ok","f":"{1}","value":{2},"{3}":{4}1}}
     )";
-  for (const char* name : {"time", "timestamp", "ts"}) {
-    const auto reading_at = [&](int time) {
-      return fmt::format(operation, 0, "write", 1, name, 1) + fmt::format(operation, 0, "write", 2, name, 3) +
-             fmt::format(operation, 1, "read", 1, name, time);
-    };
-    EXPECT_EQ(check("h", reading_at(2), "").exit_code, 2) << name;
-    EXPECT_EQ(check("h", reading_at(4), "").exit_code, 1) << name;
+  constexpr std::string_view in_edn = R"({{:process {0} :type :invoke :f :{1} :value {2} :{3} {4}0}}
+    {{:process {0} :type :ok :f :{1} :value {2} :{3} {4}1}}
+    )";
+  for (const std::string_view format : {in_json, in_edn}) {
+    for (const char* name : {"time", "timestamp", "ts"}) {
+      const auto operation = [&](int process, const char* f, int value, int time) {
+        return fmt::format(fmt::runtime(format), process, f, value, name, time);
+      };
+      const std::string writes = operation(0, "write", 1, 1) + operation(0, "write", 2, 3);
+      EXPECT_EQ(check("h", writes + operation(1, "read", 1, 2), "").exit_code, 2) << name << " in " << format;
+      EXPECT_EQ(check("h", writes + operation(1, "read", 1, 4), "").exit_code, 1) << name << " in " << format;
+    }
   }
 }
 
