@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <future>
 #include <thread>
 
 #include "nemesis/inject/testing/watched_node.h"
@@ -342,10 +343,10 @@ TEST_F(NodeDiskTest, ASyncThatIsWatchedForStandsStillBeforeItIsDoneOrBeforeItIsA
 }
 
 TEST_F(NodeDiskTest, ASyncThatNobodyWatchesForAnyMoreGoesOn) {
-  std::atomic<bool> seen = false;
-  disk_->watch_syncs(3, {.count = 1}, [&seen] { seen = true; });
+  std::promise<void> seen;
+  disk_->watch_syncs(3, {.count = 1}, [&seen] { seen.set_value(); });
   std::thread lets_go([&] {
-    while (!seen) std::this_thread::yield();
+    seen.get_future().wait();
     disk_->unwatch(3);
   });
   start([] {

@@ -21,15 +21,30 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <thread>
 
 #include "nemesis/inject/disk/disk_filter.h"
 #include "nemesis/inject/disk/node_disk.h"
 #include "nemesis/inject/testing/machine_needs.h"
 #include "nemesis/inject/testing/temporary_directory.h"
+#include "os/procfs.h"
 
 namespace ordeal::nemesis {
 
 namespace fs = std::filesystem;
+
+// Unlike glibc, GCC 12's AddressSanitizer does not lock its allocator around fork(). If another thread is allocating
+// at that moment, as a new one does, the child inherits a held lock and hangs when it allocates.
+inline pid_t fork_when_other_threads_sleep() {
+  for (const pid_t thread : os::ids_in("/proc/self/task")) {
+    const auto is_awake = [&] {
+      const auto task = os::read_stat("/proc/self/task/" + std::to_string(thread) + "/stat");
+      return task && task->state != 'S';
+    };
+    while (thread != gettid() && is_awake()) std::this_thread::yield();
+  }
+  return fork();
+}
 
 class WatchedNodeTest : public ::testing::Test {
  protected:
@@ -45,7 +60,7 @@ class WatchedNodeTest : public ::testing::Test {
   // Starts a node that runs `body` in its data folder, and then waits to be killed.
   void spawn(const std::function<void()>& body) {
     const int socket = disk_->begin_life(handlers_);
-    child_ = fork();
+    child_ = fork_when_other_threads_sleep();
     if (child_ == 0) {
       if (chdir((root_ / "data").c_str()) != 0 || install_disk_filter(socket) != 0) _exit(99);
       body();
