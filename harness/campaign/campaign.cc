@@ -89,8 +89,19 @@ void add_each_fault(const CampaignPlan& plan, const fs::path& configs, std::vect
   }
 }
 
-// Appends the plans that one entry of `plans` stands for.
-void describe_plan_entry(Keys& keys, const fs::path& configs, std::vector<CampaignPlan>& plans) {
+Campaign read_campaign(std::string_view yaml, const std::string& file, const fs::path& configs, int depth);
+
+void add_campaign(const Setting& setting, double weight, const fs::path& configs, int depth,
+                  std::vector<CampaignPlan>& plans) {
+  constexpr int max_depth = 8;
+  if (depth == max_depth) refuse(setting, "the campaigns include each other; remove this entry");
+  const fs::path file = file_of(setting, configs / "campaigns", "campaign");
+  for (const CampaignPlan& plan : read_campaign(read_input_file(file, "campaign"), file, configs, depth + 1).plans)
+    plans.emplace_back(plan).weight *= weight;
+}
+
+// Appends the plans that one entry of `plans` stands for. `depth` counts the campaigns that include this one.
+void describe_plan_entry(Keys& keys, const fs::path& configs, int depth, std::vector<CampaignPlan>& plans) {
   CampaignPlan plan;
   bool each_fault = false;
   const Given file = keys.add("plan", a_string(), "Name or path of a [plan](plan.md)", {.shorthand = true});
@@ -100,6 +111,12 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, std::vector<Campai
                "`storm` or `storage` for generated scenarios; `growth` for the search for [resource "
                "leaks](shipped-scenarios.md#growth-scenarios); `sweep` for the next run of a "
                "[sweep](../guides/sweeps.md#campaigns)");
+  const Given campaign = keys.add("campaign", a_string(),
+                                  "Name or path of another campaign, whose `plans` are included. `weight` multiplies "
+                                  "their weights");
+  if (campaign)
+    keys.reject({"plan", "scenario", "name", "times", "share", "set", "each-fault"},
+                "cannot be combined with `campaign`; remove the key");
   if (scenario)
     keys.reject({"plan", "name", "set", "each-fault"},
                 "applies only to plans, but this entry is a scenario; remove the key");
@@ -118,6 +135,7 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, std::vector<Campai
            "Overrides for a plan, as for `ordeal run --set`, such as `[nodes=3, duration=30s]`");
   keys.add("each-fault", each_fault, a_boolean(),
            "Expand the plan into one plan per kind of fault that the target supports. These plans share the weight");
+  if (campaign) return add_campaign(*campaign, plan.weight, configs, depth, plans);
   if (scenario) return add_scenarios(*scenario, plan, configs / "scenarios", plans);
   if (!file) return keys.require("plan", "specify a plan or a scenario, such as {plan: quickstart} or {scenario: all}");
   plan.file = file_of(*file, configs, "plan");
@@ -181,13 +199,13 @@ void describe_retention(Keys& keys, KeepRules& keep) {
            "is left");
 }
 
-void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs) {
+void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs, int depth) {
   const Given name = keys.add("name", campaign.name, a_string(),
                               "Name of the campaign's directory. Reports compare campaigns that have the same name",
                               {.hint = "add a name for the campaign, such as name: nightly", .required = true});
   if (name && (campaign.name.find_first_of("/\n") != std::string::npos || campaign.name.front() == '.'))
     refuse(*name, fmt::format("{} cannot be used as a directory name; use a name such as nightly", described(*name)));
-  const Describe entry = [&](Keys& inner) { describe_plan_entry(inner, configs, campaign.plans); };
+  const Describe entry = [&](Keys& inner) { describe_plan_entry(inner, configs, depth, campaign.plans); };
   if (const Given plans =
           keys.add("plans", list_shape(section_shape(entry)), "The [plans and scenarios](#plans) to run",
                    {.hint = "list the plans to run, such as plans: [swarm, quickstart]", .required = true})) {
@@ -226,6 +244,17 @@ void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs) 
   campaign.mixes_modes = keys.has_word();
 }
 
+Campaign read_campaign(std::string_view yaml, const std::string& file, const fs::path& configs, int depth) {
+  const YamlNode root = with_current_names(parse_document(yaml, file), campaign_shape());
+  if (find(root, "nemesis") != nullptr) {
+    refuse({file, 0, 0}, "",
+           "is a plan, not a campaign; run it with `ordeal run`, or list it under `plans` in a campaign file");
+  }
+  Campaign campaign;
+  Keys::read({root, ""}, [&](Keys& keys) { describe_campaign(keys, campaign, configs, depth); });
+  return campaign;
+}
+
 }  // namespace
 
 constexpr std::chrono::seconds min_explain_budget{10};
@@ -259,19 +288,12 @@ std::optional<std::chrono::nanoseconds> time_for_replays(const Campaign& campaig
 }
 
 Campaign parse_campaign(std::string_view yaml, const std::string& file, const fs::path& config_directory) {
-  const YamlNode root = with_current_names(parse_document(yaml, file), campaign_shape());
-  if (find(root, "nemesis") != nullptr) {
-    refuse({file, 0, 0}, "",
-           "is a plan, not a campaign; run it with `ordeal run`, or list it under `plans` in a campaign file");
-  }
-  Campaign campaign;
-  Keys::read({root, ""}, [&](Keys& keys) { describe_campaign(keys, campaign, config_directory); });
-  return campaign;
+  return read_campaign(yaml, file, config_directory, 0);
 }
 
 const Shape& campaign_shape() {
   static const Shape shape = Keys::expand(
-      section_shape([campaign = Campaign()](Keys& keys) mutable { describe_campaign(keys, campaign, ""); }));
+      section_shape([campaign = Campaign()](Keys& keys) mutable { describe_campaign(keys, campaign, "", 0); }));
   return shape;
 }
 

@@ -3,8 +3,10 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <fstream>
 #include <set>
 
+#include "harness/record/testing/temporary_directory.h"
 #include "harness/spec/plan/plan.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/testing/refusal.h"
@@ -65,6 +67,31 @@ TEST(Campaign, TheNightHasEveryWorkloadAndEveryKindOfFaultThatRaftdSupports) {
   EXPECT_EQ(struck.size(), nemesis::kinds_of_faults().size());
 }
 
+TEST(Campaign, TheNightHasEveryEntryOfGeneralOnceAndWithItsShare) {
+  const auto plans_of = [](const std::string& name) {
+    return parsed(read_input_file(ORDEAL_CONFIGS "/campaigns/" + name + ".yaml", "campaign")).plans;
+  };
+  const std::vector<CampaignPlan> night = plans_of("night");
+  for (const CampaignPlan& plan : plans_of("general")) {
+    ASSERT_EQ(std::ranges::count(night, plan.name, &CampaignPlan::name), 1) << plan.name;
+    EXPECT_EQ(std::ranges::find(night, plan.name, &CampaignPlan::name)->share, plan.share) << plan.name;
+  }
+}
+
+TEST(Campaign, MultipliesTheWeightsOfAnIncludedCampaign) {
+  const Campaign campaign = parsed("{name: x, plans: [{campaign: general, weight: 10}, quickstart]}");
+  EXPECT_EQ(std::ranges::find(campaign.plans, "growth", &CampaignPlan::name)->weight, 2);
+  EXPECT_EQ(campaign.plans.back().weight, 1);
+  EXPECT_EQ(campaign.budget, Campaign().budget) << "only the plans are included";
+}
+
+TEST(Campaign, CannotIncludeItself) {
+  const TemporaryDirectory directory;
+  const std::string file = directory.path() / "loop.yaml", yaml = "{name: x, plans: [{campaign: '" + file + "'}]}";
+  std::ofstream(file) << yaml;
+  EXPECT_TRUE(refusal_by([&] { parsed(yaml); }).ends_with("the campaigns include each other; remove this entry"));
+}
+
 TEST(Campaign, WhatIsWrongIsSaidWithPlaceAndCure) {
   const std::pair<const char*, const char*> cases[] = {
       {"plans: [swarm]",
@@ -73,6 +100,8 @@ TEST(Campaign, WhatIsWrongIsSaidWithPlaceAndCure) {
        "night.yaml:1:19: plans[0]: \"./no.yaml\" does not exist; specify the path of a plan"},
       {"{name: x, plans: [{scenario: all, set: [nodes=3]}]}",
        "night.yaml:1:40: plans[0].set: applies only to plans, but this entry is a scenario; remove the key"},
+      {"{name: x, plans: [{campaign: general, share: 3}]}",
+       "night.yaml:1:46: plans[0].share: cannot be combined with `campaign`; remove the key"},
       {"{name: x, plans: [swarm], builds: [{name: a, command: make}]}",
        "night.yaml:1:36: builds[0]: does not specify which binary the build produces; add binary: PATH"},
       {"{name: x, plans: [swarm], targets: [raftd, raftd]}",
