@@ -59,7 +59,6 @@ nav:
       - reference/history-formats.md
       - reference/file-formats.md
       - reference/raftd.md
-      - reference/aliases.md
   - Results:
       - results/bugs-found.md
       - results/published-bugs.md

@@ -312,7 +312,7 @@ class Campaigns(Project):
         self.expect(2, "campaign", "merge", "a", "b", says="different builds")
 
     def test_a_known_crash_hides_no_other_crash(self):
-        (self.root / "known.yaml").write_text("- failure: exits/signal/*")
+        (self.root / "known.yaml").write_text("- failure: exits/sigabrt/*")
         for trait, code in (None, 0), ("n2-panics-later", 1):
             self.build("crashes-once", trait)
             self.expect(code, *self.campaign(self.scenario(write(1), {"sleep": "3s"}, nodes=2), known="known.yaml",

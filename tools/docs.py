@@ -142,11 +142,6 @@ def scenario_list(table: str) -> str:
     return "".join(f"- {name}: {text}\n" for name, text in re.findall(r"(?m)^\| (`\S+`) \| (.*) \|$", table))
 
 
-def alias_lists(table: str) -> str:
-    groups = grouped_lists(table, lambda old, current: f"{old} is {current}")
-    return "".join(f"- {title}: {', '.join(items)}\n" for title, items in groups.items())
-
-
 def regenerated(text: str, ordeal: str) -> str:
     def fill(block: re.Match[str]) -> str:
         command, *arguments = block[2].split()
@@ -156,7 +151,6 @@ def regenerated(text: str, ordeal: str) -> str:
             content = help_sections(ordeal) if command == "help" else output_of(ordeal, command, *arguments)
         layouts: dict[str, Callable[[str], str]] = {
             "list faults --markdown": fault_lists,
-            "list aliases --markdown": alias_lists,
             "list scenarios --markdown": scenario_list,
             "schema scenario steps": partial(without_faults, output_of(ordeal, "list", "faults", "--markdown")),
         }

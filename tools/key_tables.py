@@ -17,7 +17,7 @@ MOST_WORDS = 6  # in the column for the type
 
 
 def forms(node: Schema, root: Schema) -> list[Schema]:
-    """The alternatives for a value, without old names and null."""
+    """The alternatives for a value, without null and the booleans that stand for words."""
     if "anyOf" in node:
         return [form for one in node["anyOf"] for form in forms(one, root)]
     if reference := node.get("allOf", [{}])[0].get("$ref"):

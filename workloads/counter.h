@@ -38,8 +38,7 @@ struct CounterSpec {
     options.number({.name = "resend-percent",
                     .help = "Percentage of acknowledged increments that are sent again to test deduplication",
                     .least = 0,
-                    .most = 100,
-                    .former = "again-percent"},
+                    .most = 100},
                    &CounterSpec::again_percent);
     options.read_mode(&CounterSpec::read);
     options.mix(

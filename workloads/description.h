@@ -37,7 +37,6 @@ struct About {
   std::string_view name;       // in a plan: "elements-per-set"
   std::string_view help = {};  // half a sentence
   std::int64_t least = 1, most = 1'000'000;
-  std::string_view former = {};  // an old name, which plans may still use
 };
 
 // How often an operation is drawn, relative to the others.

@@ -6,7 +6,6 @@
 #include <cmath>
 
 #include "harness/spec/plan/plan.h"
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/keys.h"
 #include "harness/spec/schema/path_setting.h"
@@ -45,10 +44,9 @@ double share_of(const Setting& setting) {
 // All scenarios together come as often as a single plan with that weight, and each of them at most so many times.
 void add_scenarios(const Setting& setting, const CampaignPlan& entry, const fs::path& folder,
                    std::vector<CampaignPlan>& plans) {
-  const std::string_view name = current_name(AliasScope::scenario_name, "", setting.node.text);
+  const std::string& name = setting.node.text;
   if (!source_named(name).name.empty()) {
-    // The name stays as written, so that it matches the runs that are already in the store.
-    plans.push_back({.name = setting.node.text,
+    plans.push_back({.name = name,
                      .file = name,
                      .is_scenario = true,
                      .weight = entry.weight,
@@ -221,7 +219,7 @@ void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs, 
            "generated scenarios [end early](#long-and-heavy-runs). After a new failure, up to a third of it is "
            "reserved for `explain`, `replays` and `shrink`");
   keys.add("jobs", campaign.jobs, an_integer(1, 1000), "Number of [runs in parallel](#parallel-runs)",
-           {.by_default = "`auto`", .former = "at-once", .word = "auto"});
+           {.by_default = "`auto`", .word = "auto"});
   keys.add("replays", campaign.replays, an_integer(0, 1000),
            "Number of times that each new failure is replayed after the search. A deterministic campaign makes these "
            "replays in real time, and takes 0 to mean as many as the budget allows, up to 4");
@@ -245,7 +243,7 @@ void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs, 
 }
 
 Campaign read_campaign(std::string_view yaml, const std::string& file, const fs::path& configs, int depth) {
-  const YamlNode root = with_current_names(parse_document(yaml, file), campaign_shape());
+  const YamlNode root = parse_document(yaml, file);
   if (find(root, "nemesis") != nullptr) {
     refuse({file, 0, 0}, "",
            "is a plan, not a campaign; run it with `ordeal run`, or list it under `plans` in a campaign file");

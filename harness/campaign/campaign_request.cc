@@ -7,7 +7,6 @@
 
 #include "harness/campaign/shards/slurm.h"
 #include "harness/run/process/program.h"
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/flag_duration.h"
 #include "harness/spec/schema/input_file.h"
@@ -20,12 +19,8 @@ namespace fs = std::filesystem;
 
 void leave_out(const std::vector<std::string>& names, Campaign& campaign) {
   for (const std::string& name : names) {
-    const auto plan = std::ranges::find_if(campaign.plans, [&](const CampaignPlan& one) {
-      if (!one.is_scenario) return one.name == name;
-      return current_name(AliasScope::scenario_name, "", one.name) == current_name(AliasScope::scenario_name, "", name);
-    });
+    const auto plan = std::ranges::find(campaign.plans, name, &CampaignPlan::name);
     if (plan == campaign.plans.end()) {
-      if (source_named(name).is_released_alias) continue;
       std::vector<std::string_view> known;
       for (const CampaignPlan& one : campaign.plans) known.emplace_back(one.name);
       throw ConfigError(fmt::format("--without {}: the campaign has no plan or scenario with this name; {}", name,

@@ -112,12 +112,5 @@ TEST(Campaign, WhatIsWrongIsSaidWithPlaceAndCure) {
   for (const auto& one : cases) EXPECT_EQ(refusal_by([&] { parsed(one.first); }), one.second);
 }
 
-TEST(CampaignAliases, AreReadAsTheCurrentNames) {
-  const Campaign campaign = parsed("{name: x, at-once: 3, plans: [{scenario: drawn}]}");
-  EXPECT_EQ(campaign.jobs, 3);
-  EXPECT_EQ(campaign.plans.at(0).file.string(), "random");
-  EXPECT_EQ(campaign.plans.at(0).name, "drawn") << "stored runs have this name";
-}
-
 }  // namespace
 }  // namespace ordeal::harness

@@ -119,15 +119,5 @@ TEST(Shard, HasEachPlanAndSeedOnAllBuildsOrOnNone) {
   }
 }
 
-TEST(NumberedRuns, AreTheSameForEveryNameOfRandom) {
-  const auto campaign_of = [](const std::string& name) {
-    return parse_campaign("{name: x, budget: 1m, plans: [{scenario: " + name + "}]}", "x.yaml", "");
-  };
-  for (const char* name : {"varied", "drawn"}) {
-    for (std::uint64_t number = 1; number < 5; ++number)
-      EXPECT_EQ(numbered_run(campaign_of(name), 7, number), numbered_run(campaign_of("random"), 7, number)) << name;
-  }
-}
-
 }  // namespace
 }  // namespace ordeal::harness

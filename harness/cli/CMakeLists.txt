@@ -52,11 +52,6 @@ ordeal_test(command_line_test PART_OF ordeal_test
 
 # The program on small histories.
 ordeal_test(check_history_test PART_OF ordeal_test SOURCES tests/check_history_test.cc LINK fmt::fmt RUNS ordeal)
-# These cover the readers of all kinds of files.
-ordeal_test(aliases_test PART_OF harness_test
-  DEFINE CONFIG_TESTDATA="${PROJECT_SOURCE_DIR}/harness/spec/testdata"
-  SOURCES tests/aliases_test.cc
-  LINK harness_campaign)
 if(ORDEAL_TESTS)
   add_test(NAME Schemas.AcceptShippedFilesAndRejectMistakes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tests/schema_test.py $<TARGET_FILE:ordeal>)
   set_tests_properties(Schemas.AcceptShippedFilesAndRejectMistakes PROPERTIES SKIP_RETURN_CODE 77)

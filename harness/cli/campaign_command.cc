@@ -12,7 +12,6 @@
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/run/process/interruption.h"
-#include "harness/spec/schema/aliases.h"
 
 namespace ordeal::harness {
 
@@ -68,8 +67,7 @@ Action declare_campaign(CLI::App& app) {
   add_deterministic(app, flags->deterministic);
   app.add_flag("--real-time", flags->real_time, "Simulate no run, and so skip sweeps")->excludes("--deterministic");
   app.add_flag("--stop-on-failure", flags->stop_on_failure, "Stop at the first new failure");
-  app.add_option(flag_names("campaign", "--jobs"), flags->jobs,
-                 "Number of runs in parallel (overrides the campaign file)")
+  app.add_option("--jobs", flags->jobs, "Number of runs in parallel (overrides the campaign file)")
       ->check(CLI::Range(1, 1000));
   app.add_option("--seed", flags->seed,
                  "Seed that determines the runs; with merge, the seed that every shard must have")

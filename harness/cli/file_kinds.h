@@ -4,10 +4,14 @@
 
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/summary/known_failures.h"
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/script/scenario.h"
 
 namespace ordeal::harness {
+
+struct FileKind {
+  std::string_view name;
+  const Shape& (*shape)();
+};
 
 inline constexpr FileKind file_kinds[] = {{"plan", plan_shape},
                                           {"target", target_shape},

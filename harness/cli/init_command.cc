@@ -22,7 +22,6 @@
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/plan/plan.h"
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/shape.h"
 #include "harness/spec/schema/shell_word.h"
@@ -195,8 +194,7 @@ Action declare_init(CLI::App& app) {
   CLI::Option* command = add_prompted(
       "--command", options->command,
       "Command line that starts a node, with variables such as ${id}, ${ip}, ${data} and ${peers:{ip}:7100}");
-  app.add_option(flag_names("init", "--binary"), options->binary,
-                 "Server executable (a path, or a name on PATH), instead of --command")
+  app.add_option("--binary", options->binary, "Server executable (a path, or a name on PATH), instead of --command")
       ->capture_default_str()
       ->excludes(command);
   add_prompted("--client", options->client, "Client type")->check(one_of(starter_clients()));

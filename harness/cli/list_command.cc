@@ -15,13 +15,11 @@
 #include "checker/pipeline/catalogue.h"
 #include "harness/campaign/mutants/mutant_directory.h"
 #include "harness/cli/fault_list.h"
-#include "harness/cli/file_kinds.h"
 #include "harness/cli/one_of.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/supported_scenarios.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/program.h"
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/script/scenario.h"
@@ -122,20 +120,6 @@ void print_markdown(const std::vector<ListRow>& rows) {
   }
 }
 
-int list_aliases(bool json, bool markdown) {
-  boost::json::array list;
-  std::string text = markdown ? "| Used as | Old name | Current name |\n|---|---|---|\n"
-                              : fmt::format("{:<20} {:<22} {}\n", "OLD NAME", "CURRENT NAME", "USED AS");
-  for (const OldName& alias : old_names(file_kinds)) {
-    const std::string where = alias.where, old_name(alias.old_name), name(alias.name);
-    list.push_back(boost::json::object{{"where", where}, {"old_name", old_name}, {"name", name}});
-    text += markdown ? fmt::format("| {} | `{}` | `{}` |\n", where, old_name, name)
-                     : fmt::format("{:<20} {:<22} {}\n", old_name, name, where);
-  }
-  fmt::print("{}", json ? boost::json::serialize(list) + "\n" : text);
-  return static_cast<int>(ExitCode::valid);
-}
-
 // Sorted by tier, for people.
 int list_mutants(bool json) {
   std::vector<Mutant> mutants = load_mutants(mutant_directory());
@@ -175,9 +159,9 @@ Action declare_list(CLI::App& app) {
   auto on = std::make_shared<std::vector<std::string>>();
   app.add_option("WHAT", *what,
                  "One of: plans (shipped plans), plan (keys of a plan file), targets, workloads, faults, scenarios, "
-                 "models (for `ordeal check`), mutants, aliases (former names of keys and flags)")
+                 "models (for `ordeal check`), mutants")
       ->required()
-      ->check(one_of({"plans", "plan", "targets", "workloads", "faults", "scenarios", "models", "mutants", "aliases"}));
+      ->check(one_of({"plans", "plan", "targets", "workloads", "faults", "scenarios", "models", "mutants"}));
   app.add_flag("--json", *json, "Print a JSON array instead of text");
   app.add_flag("--markdown", *markdown, "Print a Markdown table instead of text (not supported for mutants)")
       ->excludes("--json");
@@ -192,7 +176,6 @@ Action declare_list(CLI::App& app) {
     if (*what == "mutants") return list_mutants(*json);
     if (!on->empty() && *what != "scenarios")
       throw ConfigError("--target applies only to `ordeal list scenarios`; remove the flag");
-    if (*what == "aliases") return list_aliases(*json, *markdown);
     if (!on->empty() && *markdown) {
       fmt::print("{}", table_of_supported_scenarios(*on));
       return static_cast<int>(ExitCode::valid);

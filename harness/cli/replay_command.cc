@@ -8,7 +8,6 @@
 #include "harness/cli/run_flags.h"
 #include "harness/cli/subcommands.h"
 #include "harness/cli/version_text.h"
-#include "harness/spec/schema/aliases.h"
 #include "harness/study/replay/replay_run.h"
 
 namespace ordeal::harness {
@@ -22,7 +21,7 @@ Action declare_replay(CLI::App& app) {
   app.add_option("--binary", flags->binary,
                  "Test this binary instead of the recorded binary, for example to verify a fix")
       ->type_name("FILE");
-  app.add_flag(flag_names("replay", "--retarget"), flags->retarget,
+  app.add_flag("--retarget", flags->retarget,
                "Choose fault targets again (for example the current leader) instead of using the recorded nodes");
   add_pcap(app);
   app.add_flag("--recorded", flags->recorded, "Replay the recorded run of a bundle instead of its shrunk test");

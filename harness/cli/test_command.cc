@@ -21,7 +21,6 @@
 #include "harness/run/run_outcome.h"
 #include "harness/spec/generate/random_script.h"
 #include "harness/spec/generate/run_source.h"
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/suggestion.h"
@@ -132,7 +131,6 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
   return code;
 }
 
-// Not an error, because released versions accept these command lines.
 void warn_about_unused_flags(const TestFlags& flags, const std::vector<std::string>& names) {
   const bool is_all = flags.request.format == TestFormat::scenario && names == std::vector<std::string>{"all"};
   if (!flags.request.without.empty() && !is_all)
@@ -213,8 +211,7 @@ void add_test_request_flags(CLI::App& app, TestRequest& request) {
 
 void add_test_flags(CLI::App& app, TestFlags& flags) {
   add_test_request_flags(app, flags.request);
-  app.add_option(flag_names(app.get_name(), "--run-dir"), flags.directory,
-                 "Write a single run to this new or empty directory instead of the store")
+  app.add_option("--run-dir", flags.directory, "Write a single run to this new or empty directory instead of the store")
       ->type_name("DIR");
   add_calibration(app, flags.calibration);
   add_pcap(app);

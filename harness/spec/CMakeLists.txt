@@ -12,8 +12,9 @@ harness_library(spec
     plan/behaviors_section.cc plan/concrete_fault.cc plan/consistency_section.cc plan/event_section.cc
     plan/fault_section.cc plan/fault_values.cc plan/nemesis_section.cc plan/open_choices.cc plan/plan.cc
     plan/schedule_file.cc plan/timeouts.cc plan/workload_section.cc
-    schema/aliases.cc schema/document.cc schema/document_yaml.cc schema/input_file.cc schema/keys.cc schema/override.cc
-    schema/path_setting.cc schema/plain_text.cc schema/reader.cc schema/shape.cc schema/suggestion.cc schema/units.cc
+    schema/document.cc schema/document_yaml.cc schema/input_file.cc schema/keys.cc schema/override.cc
+    schema/path_setting.cc schema/plain_text.cc schema/reader.cc schema/shape.cc schema/stored_names.cc
+    schema/suggestion.cc schema/units.cc
     script/compile.cc script/condition.cc script/fault_syntax.cc script/fit.cc script/inference.cc script/names.cc script/parse.cc
     script/step_syntax.cc
     target/capabilities.cc target/access_section.cc target/capture_section.cc target/client_abilities.cc
@@ -26,7 +27,7 @@ harness_library(spec
 
 ordeal_test(harness_spec_test PART_OF harness_test
   SOURCES
-    testdata_test.cc
+    testdata_test.cc schema/stored_names_test.cc
     generate/growth_script_test.cc generate/random_script_test.cc
     plan/consistency_section_test.cc plan/hosts_test.cc plan/open_choices_test.cc plan/plan_test.cc
     plan/plan_yaml_test.cc plan/schedule_file_test.cc plan/timeouts_test.cc

@@ -74,8 +74,6 @@ struct About {
   bool thinned_out = true;    // a swarm leaves out some of the choices
   bool often_unsaid = false;  // a schedule omits it if it has its default
   bool negative = false;      // a fault's amount may be negative
-
-  std::string_view former = {};  // an old name, which plans may still use
 };
 
 // A visitor that ignores all settings. Derive from it and define only the functions that are needed.

@@ -23,7 +23,6 @@ struct Word {
   T value;
   std::string_view name;         // "majorities-ring"
   std::string_view description;  // one line, for `ordeal list faults`
-  std::string_view former = {};  // an old name, which files may still use
 };
 
 template <typename T>

@@ -108,7 +108,7 @@ script::Script TestImporter::preview(const TestRequest& request) {
   const Subject tested = scenario_subject(request);
   script::Script script =
       source_named(request.name).generate(request.seed.value(), {tested.target.target, {tested.gaps}});
-  script.settings.name = request.name;  // as typed, so that scripts with an old name find their runs
+  script.settings.name = request.name;  // a generator may delegate to another
   return script;
 }
 

@@ -22,7 +22,7 @@ TEST(StoredTest, IsReadAsItWasWritten) {
   for (const std::string& name : shipped_scenarios()) requests.push_back(request_for(TestFormat::scenario, name));
   for (std::uint64_t seed = 0; seed < 12; ++seed) {
     for (const char* name : {"general", "swarm"}) requests.push_back(request_for(TestFormat::plan, name, seed));
-    for (const char* name : {"random", "varied"}) requests.push_back(request_for(TestFormat::scenario, name, seed));
+    for (const char* name : {"random", "theme"}) requests.push_back(request_for(TestFormat::scenario, name, seed));
   }
   TestImporter importer;
   for (TestRequest& request : requests) {

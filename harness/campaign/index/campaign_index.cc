@@ -73,6 +73,8 @@ constexpr const char* migrations[] = {
     R"(ALTER TABLE run ADD COLUMN failures TEXT NOT NULL DEFAULT '';
        ALTER TABLE run ADD COLUMN fingerprints TEXT NOT NULL DEFAULT '';
        ALTER TABLE run ADD COLUMN former_fingerprints TEXT NOT NULL DEFAULT '';)",
+    R"(UPDATE run SET plan = 'random' WHERE plan IN ('drawn', 'varied');
+       UPDATE campaign SET definition = replace(replace(definition, '; drawn ', '; random '), '; varied ', '; random ');)",
 };
 constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
 

@@ -89,7 +89,7 @@ TEST_F(OrdealRunsSimulated, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
   EXPECT_TRUE(contains(night.out, "- Log-line templates: ") && contains(night.out, "- Interruptions ")) << night.out;
   EXPECT_TRUE(fs::is_empty(folder_ / "disk"));
 
-  write_all(folder_ / "known.yaml", "- {failure: linearizable/stale/*, link: \"https://example.org/12\"}\n");
+  write_all(folder_ / "known.yaml", "- {failure: linearizable/stale-read/*, link: \"https://example.org/12\"}\n");
   const Finished merged = ordeal({"campaign", "merge", "store", "--store", "all", "--known", "known.yaml"});
   EXPECT_EQ(merged.exit_code, 0) << merged.out << merged.err;
   EXPECT_TRUE(contains(merged.out, alike ? "no new failure, 1 known" : "no new failure, 2 known")) << merged.out;

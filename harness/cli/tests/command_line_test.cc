@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "harness/cli/testing/ordeal_program.h"
-#include "harness/spec/schema/aliases.h"
 
 namespace ordeal::harness {
 namespace {
@@ -138,29 +137,15 @@ TEST_F(OrdealRuns, BeginEachHelpWithFewEntries) {
     EXPECT_LE(entries({command}, "--help").size(), 8U) << command;
 }
 
-TEST_F(OrdealRuns, AcceptOldNamesOnTheCommandLine) {
-  write_all(folder_ / "new.yaml", "{name: x, plans: [{scenario: random}]}");
-  write_all(folder_ / "old.yaml", "{name: x, at-once: 1, plans: [{scenario: drawn}]}");
-  // Each error occurs only after the old name was accepted.
+TEST_F(OrdealRuns, RejectOldNamesLikeAnyUnknownName) {
+  write_all(folder_ / "key.yaml", "{name: x, at-once: 1, plans: [quickstart]}");
   const std::pair<Words, std::string> cases[] = {
-      {{"run", "nowhere.yaml", "--folder", "here"}, "nowhere.yaml: no such file"},
-      {{"replay", "nowhere", "--as-drawn"}, "nowhere: no such file"},
-      {{"campaign", "new.yaml", "--at-once", "2", "--without", "drawn"}, "excludes every plan"},
-      {{"campaign", "new.yaml", "--without", "varied,random"}, "excludes every plan"},
-      {{"campaign", "old.yaml", "--without", "random"}, "excludes every plan"},
+      {{"run", "quickstart", "--folder", "here"}, "--folder"},
+      {{"campaign", "key.yaml"}, "at-once: unknown key"},
+      {{"campaign", "general", "--without", "varied"}, "no plan or scenario with this name"},
+      {{"scenario", "drawn"}, "no such scenario"},
   };
   for (const auto& [words, error] : cases) EXPECT_THAT(ordeal(words).err, ::testing::HasSubstr(error));
-}
-
-TEST_F(OrdealRuns, ListOldNamesButDoNotCompleteThem) {
-  EXPECT_THAT(ordeal({"list", "aliases"}).out, ::testing::ContainsRegex("\n--at-once +--jobs +flag"));
-  EXPECT_TRUE(contains(ordeal({"list", "aliases", "--markdown"}).out, "| `--at-once` | `--jobs` |\n"));
-  EXPECT_TRUE(contains(ordeal({"list", "aliases", "--json"}).out, R"("old_name":"--at-once","name":"--jobs")"));
-  for (const Alias& alias : aliases()) {
-    if (alias.scope != AliasScope::flag) continue;
-    EXPECT_THAT(ordeal({std::string(alias.path), "--help"}).out, ::testing::HasSubstr(std::string(alias.old_name)));
-  }
-  EXPECT_EQ(ordeal({"complete", "--", "campaign", "--at"}).out, "");
 }
 
 TEST_F(OrdealRuns, KeepTheReleasedJsonValueForASupportedScenario) {

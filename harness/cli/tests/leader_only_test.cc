@@ -32,7 +32,7 @@ class LeaderOnly : public OrdealRunsSimulated {
                   "  add: {http: \"http://${ip}:8100/members/${member.node}\"}\n"
                   "  remove: {http: \"http://${ip}:8100/members/${member.node}\", method: DELETE}\n"
                   "disk: {ignore-outside: ['*/shared-*']}\n"  // it stands in for replication
-                  "log_alarms: [\"panic:\"]\n");
+                  "log-alarms: [\"panic:\"]\n");
   }
 
   Finished check() { return ordeal({"targets", "check", "./leader-only.yaml"}); }

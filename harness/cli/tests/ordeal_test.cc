@@ -108,12 +108,12 @@ TEST_F(OrdealRunsOnClusters, LeaveNothingBehindWhenTheHarnessIsKilledAmidFaults)
 
 TEST_F(OrdealRunsOnClusters, FailWhenANodeCrashesDuringSetupButNotWhenItRejectsItsCommandLine) {
   write_all(folder_ / "crashes.yaml", "extends: raftd\ncommand: [sh, -c, 'ulimit -c 0; kill -SEGV $$']\n");
-  write_all(folder_ / "rejects.yaml", "extends: raftd\nwords: [--no-such-flag]\n");
+  write_all(folder_ / "rejects.yaml", "extends: raftd\nextra-args: [--no-such-flag]\n");
   for (const Words& command : {Words{"run", "short.yaml"}, Words{"scenario", "split-brain"}}) {
     const Finished crashed = ordeal(with(command, {"--target", "./crashes.yaml", "--run-dir", command[0]}));
     EXPECT_EQ(crashed.exit_code, 1) << crashed.out << crashed.err;
     const std::string results = read_all(folder_ / command[0] / "results.json");
-    EXPECT_TRUE(has_parts(results, {R"("verdict": "unavailable")", R"("exits/signal/no-fault")", "signal 11"}))
+    EXPECT_TRUE(has_parts(results, {R"("verdict": "unavailable")", R"("exits/sigsegv/no-fault")", "signal 11"}))
         << results;
     EXPECT_EQ(ordeal({"check", command[0]}).exit_code, 1);
     const Finished rejected = ordeal(with(command, {"--target", "./rejects.yaml"}));

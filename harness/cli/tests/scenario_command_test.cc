@@ -335,18 +335,16 @@ members: {start: before-add, leader-removable: false, removed: rejoins}
 }
 
 TEST_F(ScenarioCommand, ADrawnOneIsKeptAsAFileThatCanBePlayedAgain) {
-  for (const std::string name : {"random", "drawn"}) {  // the current name and the old one
-    const EndedProgram drawn = ordeal({"scenario", name, "--seed", "3"});
-    EXPECT_EQ(drawn.exit_code, 0) << drawn.output;
-    EXPECT_THAT(fs::read_symlink(folder_.path() / "store/latest").string(),
-                ::testing::EndsWith("-3"));  // the seed is 3
-    const fs::path kept = folder_.path() / "store/latest/scenario.yaml";
-    const fs::path copy = folder_.path() / (name + ".yaml");
-    fs::copy_file(kept, copy);
-    const EndedProgram again = ordeal({"scenario", copy.string()});
-    EXPECT_EQ(again.exit_code, 0) << again.output;
-    EXPECT_EQ(text_of(kept), text_of(copy));
-  }
+  const EndedProgram drawn = ordeal({"scenario", "random", "--seed", "3"});
+  EXPECT_EQ(drawn.exit_code, 0) << drawn.output;
+  EXPECT_THAT(fs::read_symlink(folder_.path() / "store/latest").string(),
+              ::testing::EndsWith("-3"));  // the seed is 3
+  const fs::path kept = folder_.path() / "store/latest/scenario.yaml";
+  const fs::path copy = folder_.path() / "random.yaml";
+  fs::copy_file(kept, copy);
+  const EndedProgram again = ordeal({"scenario", copy.string()});
+  EXPECT_EQ(again.exit_code, 0) << again.output;
+  EXPECT_EQ(text_of(kept), text_of(copy));
 }
 
 TEST_F(ScenarioCommand, TellsWhichSituationsItsStepsLedTo) {

@@ -2,7 +2,6 @@
 """Tests the output of `ordeal schema` with a standard validator. Usage: schema_test.py ORDEAL"""
 import importlib
 import json
-import re
 import subprocess
 import sys
 import tempfile
@@ -77,11 +76,6 @@ def validator(kind: str) -> Any:
     return jsonschema.Draft7Validator(schema)
 
 
-def spellings(text: str) -> list[Any]:
-    """The documents with the first and with the second part of each <a|b>."""
-    return [yaml.safe_load(re.sub(r"<([^|]*)\|([^>]*)>", part, text)) for part in (r"\1", r"\2")]
-
-
 class Schemas(unittest.TestCase):
     def assert_valid(self, kind: str, document: Any, origin: object) -> None:
         with self.subTest(origin):
@@ -101,14 +95,6 @@ class Schemas(unittest.TestCase):
         for file, kind in files.items():
             self.assert_valid(kind, yaml.safe_load(file.read_text()), file)
         self.assert_valid("known-failures", yaml.safe_load("[{failure: exits/*, until: 2027-03-01}]"), "known")
-
-    def test_accept_old_names(self) -> None:
-        header = next(ROOT.glob("harness/**/renamed_examples.h")).read_text()
-        examples = re.findall(r'_([a-z]+) = R"\((.*?)\)";', header, re.DOTALL)
-        self.assertEqual({kind for kind, _ in examples}, set(MINIMAL))
-        for kind, text in examples:
-            for document in spellings(text):
-                self.assert_valid(kind, document, text)
 
     def test_accept_printed_plans(self) -> None:
         for seed in "123":

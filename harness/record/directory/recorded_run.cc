@@ -12,6 +12,7 @@
 #include "harness/record/history/history_source.h"
 #include "harness/spec/generate/from_plan.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/input_file.h"
 #include "harness/spec/script/names.h"
 
 namespace ordeal::harness {
@@ -111,8 +112,8 @@ RecordedRun read_reproducer(const RunDirectory& directory) {
                                                               : directory.shrunk_scenario();
   const bool is_plan = file == directory.shrunk_plan();
   if (!fs::exists(file) || read_file(file).starts_with(exactly_shrunk_mark)) return run;
-  const Test shrunk =
-      is_plan ? with_schedule(run.test, load_plan(file, {})) : with_listing(run.test, read_file(file), file.stem());
+  const Test shrunk = is_plan ? with_schedule(run.test, load_plan(file, {}))
+                              : with_listing(run.test, read_input_file(file, "scenario"), file.stem());
   run.test = with_seed(is_bundle(directory) ? without_hosts(shrunk) : shrunk, run.test.seed());
   run.shrunk = file.filename();
   return run;

@@ -6,6 +6,7 @@
 #include "harness/spec/generate/from_plan.h"
 #include "harness/spec/plan/schedule_file.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/input_file.h"
 #include "nemesis/plan/schedule_text.h"
 
 namespace ordeal::harness {
@@ -75,8 +76,9 @@ Test read_test(const RunDirectory& directory, const std::function<void(Target&)>
   const Plan plan = load_plan(directory.plan(), {});
   Test test{.target = load_target_file(directory.target(), {})};
   if (inspect) inspect(test.target.target);
-  test = is_schedule ? with_schedule(test, plan, schedule_from_json_lines(read_file(steps), steps))
-                     : with_seed(with_listing(test, read_file(steps), plan.name), plan.seed.value_or(0));
+  test = is_schedule
+             ? with_schedule(test, plan, schedule_from_json_lines(read_file(steps), steps))
+             : with_seed(with_listing(test, read_input_file(steps, "scenario"), plan.name), plan.seed.value_or(0));
   if (!manifest) return test;
   test.build = manifest->build;
   test.command = manifest->command;

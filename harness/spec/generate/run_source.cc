@@ -4,7 +4,6 @@
 
 #include "harness/spec/generate/growth_script.h"
 #include "harness/spec/generate/random_script.h"
-#include "harness/spec/schema/aliases.h"
 
 namespace ordeal::harness {
 
@@ -19,7 +18,6 @@ std::span<const RunSource> run_sources() {
        .description = "Repeat random faults and look for resource leaks",
        .generate = generate::growth_script,
        .measures_growth = true},
-      {.name = "varied", .generate = generate::random_script, .is_search = true, .is_released_alias = true},
       {.name = "sweep", .is_sweep = true}};
   return table;
 }
@@ -27,7 +25,7 @@ std::span<const RunSource> run_sources() {
 const RunSource& source_named(std::string_view name) {
   static constexpr RunSource file;
   const std::span<const RunSource> all = run_sources();
-  const auto found = std::ranges::find(all, current_name(AliasScope::scenario_name, "", name), &RunSource::name);
+  const auto found = std::ranges::find(all, name, &RunSource::name);
   return found == all.end() ? file : *found;
 }
 

@@ -16,13 +16,12 @@ struct RunSource {
   script::Script (*generate)(std::uint64_t seed, const Capabilities& capabilities) = nullptr;
   // Its runs are independent samples, and consecutive seeds cycle through its main choices.
   bool is_search = false;
-  bool is_sweep = false;           // each run is the next attempt of a sweep, which needs a simulation
-  bool measures_growth = false;    // its runs are long, and need real time
-  bool is_released_alias = false;  // campaigns of earlier versions list it beside `random`
+  bool is_sweep = false;         // each run is the next attempt of a sweep, which needs a simulation
+  bool measures_growth = false;  // its runs are long, and need real time
 };
 
 std::span<const RunSource> run_sources();
-// By its current or a former name. For any other name, which is that of a file, all members are empty.
+// For the name of a file, all members are empty.
 const RunSource& source_named(std::string_view name);
 
 }  // namespace ordeal::harness

@@ -61,8 +61,8 @@ struct ConcreteTypes : SettingTypes {
   }
 
   ValueType<nemesis::Torn> of(nemesis::Torn torn) const {
-    const auto read = [](const Setting& setting) {
-      const bool is_random = is_the_word(setting, "random") || is_the_word(setting, "draw");  // the name in a schedule
+    const auto read = [word = notation == Notation::schedule ? "draw" : "random"](const Setting& setting) {
+      const bool is_random = is_the_word(setting, word);
       return is_random ? nemesis::Torn::draw : truth_of(setting) ? nemesis::Torn::yes : nemesis::Torn::no;
     };
     return {SettingTypes::of(torn) | a_boolean(), read, SettingTypes::of(torn).print};

@@ -20,7 +20,7 @@ using nemesis::FaultSpec;
 using nemesis::RunSize;
 
 void describe_setting(Keys& keys, const About& about, int nodes, auto& value) {
-  KeyOptions options{.former = about.former};
+  KeyOptions options;
   if constexpr (requires { value.empty(); }) options.hidden = value.empty();
   keys.add(about.name, value, SettingTypes{about, nodes}.of(value), about.help, options);
 }
@@ -75,7 +75,7 @@ void describe_entry(Keys& keys, FaultSpec& fault, const RunSize& size) {
   };
   std::visit(describe_kind, fault.what);
   if (const Given duration = keys.add("duration", fault.lasting, a_duration_range(),
-                                      "Duration of this fault, instead of `nemesis.duration`", {.former = "lasting"}))
+                                      "Duration of this fault, instead of `nemesis.duration`"))
     refuse_too_long(*duration, *fault.lasting, size.duration);
   const std::string end = plan_duration(size.duration);
   keys.add("at", fault.at, a_duration(), "Inject the fault once, at this time");

@@ -16,8 +16,7 @@ namespace ordeal::harness {
 template <nemesis::HasWords T>
 ValueType<T> an_enum(std::string_view noun) {
   Shape shape(Shape::Kind::keyword);
-  for (const auto& word : words(T{}))
-    shape.keywords.emplace_back(word.name, word.value, word.former).help = word.description;
+  for (const auto& word : words(T{})) shape.keywords.emplace_back(word.name, word.value).help = word.description;
   return {shape,
           [noun](const Setting& setting) {
             return *nemesis::value_named<T>(one_of(setting, noun, nemesis::names_of<T>()));

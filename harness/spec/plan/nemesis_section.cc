@@ -16,10 +16,9 @@ constexpr std::int64_t most_faults = 1'000'000;  // in one schedule, which is ke
 
 void describe_episodes(Keys& keys, nemesis::Episodes& episodes) {
   keys.add("faults", episodes.faults, an_integer_range("number of faults", 1, 1000), "Number of faults in an episode");
-  keys.add("spacing", episodes.apart, a_duration_range(), "Time from the start of one fault to the start of the next",
-           {.former = "apart"});
+  keys.add("spacing", episodes.apart, a_duration_range(), "Time from the start of one fault to the start of the next");
   keys.add("cooldown", episodes.calm, a_duration_range(),
-           "Time without faults after the episode's last fault is healed", {.former = "calm"});
+           "Time without faults after the episode's last fault is healed");
 }
 
 void validate_nemesis(const Keys& keys, const nemesis::NemesisSpec& spec, const nemesis::RunSize& size) {
@@ -58,11 +57,10 @@ void describe_nemesis(Keys& keys, nemesis::NemesisSpec& spec, const nemesis::Run
            "Mean time between fault injections; a fault also waits while `max-concurrent` others are active",
            {.hidden = spec.swarm || spec.episodes});
   keys.add("duration", spec.lasting, a_duration_range(), "Duration of faults that do not set their own",
-           {.former = "lasting", .hidden = spec.swarm});
+           {.hidden = spec.swarm});
   const std::string why_most = fmt::format("the limit is the number of nodes, {}", size.nodes);
   keys.add("max-concurrent", spec.at_once, an_integer(1, keys.is_reading() ? size.nodes : most_nodes, why_most),
-           "Maximum number of concurrent faults, up to the number of nodes",
-           {.former = "at-once", .hidden = spec.swarm || spec.episodes});
+           "Maximum number of concurrent faults, up to the number of nodes", {.hidden = spec.swarm || spec.episodes});
   keys.add("episodes", spec.episodes, a_section<nemesis::Episodes>(describe_episodes),
            "Inject faults in [groups](#fault-timing); replaces `interval` and `max-concurrent`",
            {.hidden = spec.swarm, .word = "none"});

@@ -11,7 +11,6 @@
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/plan/plan_sections.h"
 #include "harness/spec/plan/timeouts.h"
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/path_setting.h"
 #include "harness/spec/schema/plain_text.h"
@@ -47,9 +46,8 @@ std::vector<std::string> hosts_of(const Setting& setting) {
 }
 
 void describe_bursts(Keys& keys, Bursts& bursts) {
-  keys.add("duration", bursts.lasting, a_duration_range(), "How long the clients send requests", {.former = "lasting"});
-  keys.add("gap", bursts.apart, a_duration_range(), "How long all clients are idle before they resume together",
-           {.former = "apart"});
+  keys.add("duration", bursts.lasting, a_duration_range(), "How long the clients send requests");
+  keys.add("gap", bursts.apart, a_duration_range(), "How long all clients are idle before they resume together");
 }
 
 Shape any_check() {
@@ -244,8 +242,7 @@ void describe_checks(Keys& keys, Plan& plan) {
   if (checks) plan.checks = checks_of(*checks, plan.checks);
   keys.show(yaml_list(plan.checks));
   keys.add("consistency", plan.promises, a_consistency(),
-           "Consistency models to check, such as sequential or snapshot-isolation; if empty, the target file decides",
-           {.former = "promises"});
+           "Consistency models to check, such as sequential or snapshot-isolation; if empty, the target file decides");
   for (const std::string& promise : plan.promises) {
     const std::string why = why_meaningless(promise, plan);
     keys.reject_key_if(!why.empty() && !plan.any_workload, why);
@@ -288,7 +285,7 @@ Plan parse_plan(std::string_view yaml, const std::string& file, const std::vecto
 
 Plan parse_plan(std::string_view yaml, const std::string& file, const std::vector<std::string>& overrides,
                 const Pace& pace) {
-  YamlNode root = with_current_names(parse_document(yaml, file), plan_shape());
+  YamlNode root = parse_document(yaml, file);
   if (root.kind == YamlNode::Kind::null)
     refuse(root.place, "", "the file is empty; a plan needs at least a name, such as name: quickstart");
   if (root.kind != YamlNode::Kind::map) {
@@ -296,7 +293,7 @@ Plan parse_plan(std::string_view yaml, const std::string& file, const std::vecto
                                    described({root, ""})));
   }
   refuse_other_files(root, file);
-  for (const std::string& path_and_value : overrides) apply_override(root, path_and_value, plan_shape());
+  for (const std::string& path_and_value : overrides) apply_override(root, path_and_value);
   Plan plan;
   Keys::read({root, ""}, [&](Keys& keys) { describe_plan(keys, plan, pace); });
   scale_to_pace(root, pace, plan);

@@ -49,8 +49,7 @@ struct OptionKeys {
   Spec& spec;
 
   void number(const workloads::About& about, auto value) {
-    keys.add(about.name, std::invoke(value, spec), an_integer(about.least, about.most), about.help,
-             {.former = about.former});
+    keys.add(about.name, std::invoke(value, spec), an_integer(about.least, about.most), about.help);
   }
   void read_mode(auto value) { describe_read_mode(keys, std::invoke(value, spec)); }
   void mix(const workloads::Shares<Spec>& shares) {

@@ -20,7 +20,6 @@ struct Place {
 };
 
 struct Entry;
-struct Shape;
 
 struct YamlNode {
   enum class Kind { null, scalar, list, map };
@@ -46,8 +45,8 @@ YamlNode parse_document(std::string_view yaml, const std::string& origin);
 
 // Applies the argument of `--set`: "nodes=3", "workload.mix.read=9", "nemesis.faults.0.kill.targets=[leader]". Creates
 // missing maps on the way. Whether the path makes sense is checked when the tree is read. `root` must be the map of a
-// file with current names (aliases.h); the argument may use old ones. Throws ConfigError.
-void apply_override(YamlNode& root, const std::string& path_and_value, const Shape& file);
+// file. Throws ConfigError.
+void apply_override(YamlNode& root, const std::string& path_and_value);
 
 // The message is `place: key: what`, or `place: what` if there is no key. `what` says what is wrong and, after a
 // semicolon, what would be right.

@@ -10,6 +10,7 @@
 
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/plain_text.h"
+#include "harness/spec/schema/stored_names.h"
 #include "harness/spec/schema/suggestion.h"
 
 namespace ordeal::harness {
@@ -38,6 +39,14 @@ std::string cure_for_missing(const fs::path& file, const std::string& what) {
   std::error_code ignored;
   return fmt::format("looked for {}; specify the path of a {}{}", fs::absolute(file, ignored).string(), what,
                      example_of(what));
+}
+
+bool is_in_run_directory(const fs::path& file) {
+  const auto has = [&](const char* name) {
+    std::error_code ignored;
+    return fs::exists(file.parent_path() / name, ignored);
+  };
+  return has("plan.yaml") && has("target.yaml") && (has("history.jsonl") || has("results.json"));
 }
 
 }  // namespace
@@ -71,7 +80,7 @@ std::string read_input_file(const fs::path& file, const std::string& what) {
     throw ConfigError(
         fmt::format("{}: the file exceeds the {} MiB limit for a {}; check the path", shown, limit_mib, what));
   }
-  return text;
+  return is_in_run_directory(file) ? with_current_names(std::move(text), what, file) : text;
 }
 
 fs::path find_named_file(const std::string& name, const std::vector<fs::path>& folders, const std::string& what) {

@@ -10,7 +10,7 @@
 namespace ordeal::harness {
 
 // Returns the file's text. `what` names its kind in messages: "plan". Throws ConfigError if the file does not exist, is
-// a folder, cannot be read, or is far too large for its kind.
+// a folder, cannot be read, or is far too large for its kind. A file of a run directory is migrated (stored_names.h).
 std::string read_input_file(const std::filesystem::path& file, const std::string& what);
 
 // Finds the file that a person calls `name`: a path if it contains a slash or ends in .yaml, otherwise NAME.yaml in the

@@ -1,7 +1,7 @@
 // Each key of a YAML file is described once, in a function that binds the keys of one map to the members of a value:
 //
 //   void describe_bursts(Keys& keys, Bursts& bursts) {
-//     keys.add("gap", bursts.apart, a_duration_range(), "How long all clients are idle", {.former = "apart"});
+//     keys.add("gap", bursts.apart, a_duration_range(), "How long all clients are idle");
 //   }
 //
 // The same function reads the map, prints it, and yields its shape (shape.h). The members' initial values are the

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <span>
 
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/document.h"
 #include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/units.h"
@@ -63,7 +62,7 @@ YamlNode& child(YamlNode& parent, const Path& path, std::size_t depth, const Pla
 
 }  // namespace
 
-void apply_override(YamlNode& root, const std::string& path_and_value, const Shape& file) {
+void apply_override(YamlNode& root, const std::string& path_and_value) {
   const Place place{"--set " + quotable(path_and_value), 0, 0};
   const std::size_t equals = path_and_value.find('=');
   if (equals == std::string::npos) refuse(place, "", "missing \"=\"; use --set path=value, such as nodes=3");
@@ -71,12 +70,7 @@ void apply_override(YamlNode& root, const std::string& path_and_value, const Sha
   Path path = split(std::string_view(path_and_value).substr(0, equals), place);
   YamlNode value = parse_document(std::string_view(path_and_value).substr(equals + 1), place.origin);
   YamlNode* node = &root;
-  ShapeCursor cursor(file);
-  for (std::size_t depth = 0; depth < path.segments.size(); ++depth) {
-    if (node->kind != YamlNode::Kind::list) cursor = cursor.enter(path.segments[depth]);
-    node = &child(*node, path, depth, place);
-  }
-  cursor.rename(value);
+  for (std::size_t depth = 0; depth < path.segments.size(); ++depth) node = &child(*node, path, depth, place);
   *node = std::move(value);
 }
 

@@ -30,7 +30,6 @@ struct SchemaWriter {
     Members current, others;
     for (const Keyword& word : shape.keywords) {
       current.push_back(schema_string(word.name));
-      if (!word.former.empty()) others.push_back(schema_string(word.former));
       // YAML parsers turn these words into booleans.
       if (word.name == "true" || word.name == "yes") others.emplace_back("true");
       if (word.name == "false" || word.name == "no" || word.name == "off") others.emplace_back("false");
@@ -54,19 +53,12 @@ struct SchemaWriter {
       // Editors show the description, and tools/docs.py puts the comment into the manual.
       properties.push_back(fmt::format(R"("{}":{{"description":{},"$comment":{},{}}})", key.name,
                                        schema_string(without_links(text)), schema_string(text), members));
-      Members spellings{fmt::format(R"("required":["{}"])", key.name)};
-      if (const std::string_view former = key.options.former; !former.empty()) {
-        properties.push_back(
-            fmt::format(R"("{}":{{"description":"Old name of {}","deprecated":true,"doNotSuggest":true,{}}})", former,
-                        key.name, members));
-        spellings.push_back(fmt::format(R"("required":["{}"])", former));
-      }
-      if (key.options.required && !is_patch) required.push_back(any_of(spellings));
+      if (key.options.required && !is_patch) required.push_back(schema_string(key.name));
     }
     if (properties.empty()) return any_of(forms);
     Members members{R"("type":"object","additionalProperties":false)"};
     if (!shape.constraints.empty()) members.emplace_back(shape.constraints);
-    if (!required.empty()) members.push_back(fmt::format(R"("allOf":[{{{}}}])", fmt::join(required, "},{")));
+    if (!required.empty()) members.push_back(fmt::format(R"("required":[{}])", fmt::join(required, ",")));
     forms.push_back(
         fmt::format("{},\"properties\":{{\n  {}}}", fmt::join(members, ","), fmt::join(properties, ",\n  ")));
     return any_of(forms);

@@ -1,5 +1,5 @@
 // What a YAML value may look like, as a tree. The descriptions of keys (keys.h) yield one shape per kind of file, from
-// which the JSON Schema, the reference tables and the old names follow. Plain values; any thread.
+// which the JSON Schema and the reference tables follow. Plain values; any thread.
 
 #pragma once
 
@@ -17,9 +17,8 @@ using Describe = std::function<void(Keys&)>;
 
 // One of the words that a key accepts, and the integer, boolean or enumerator that it stands for.
 struct Keyword {
-  Keyword(std::string_view word, auto meaning, std::string_view old_name = {})
-      : name(word), former(old_name), value(static_cast<std::int64_t>(meaning)) {}
-  std::string_view name, former, help{};
+  Keyword(std::string_view word, auto meaning) : name(word), value(static_cast<std::int64_t>(meaning)) {}
+  std::string_view name, help{};
   std::int64_t value;
 };
 
@@ -41,7 +40,6 @@ struct Shape {
   std::vector<Shape> parts{};
   Describe describe{};  // for a section, until Keys::expand() replaces it with `keys`
   std::vector<KeyInfo> keys;
-  bool has_template_keys = false;  // for a map: its keys may contain a target's variables
 
   // These are not inline, because hundreds of descriptions would expand them.
   explicit Shape(Kind of_kind, std::string_view type_name = {}, std::string_view json = {});
@@ -58,7 +56,6 @@ struct KeyOptions {
   bool applies = true;            // false: accepted, but neither read into the member nor printed
   bool block = false;             // a section that is printed with one key per line
   std::string_view by_default{};  // for the manual, if the member's initial value does not show the default
-  std::string_view former{};      // never remove an old name: users' files and stored runs depend on it
   bool hidden = false;            // not printed
   std::string_view hint{};        // if the key is missing; by default "specify the " and the help up to a semicolon
   bool needed = false;            // required because of other keys, which only the reader checks

@@ -84,15 +84,13 @@ void describe_fault(Keys& keys, Inject& inject, std::string_view kind, const Pla
     auto [by, reorder] = delay_in(std::get<nemesis::Packets>(inject.fault));
     keys.add("by", by, a_duration(), "Packet delay, such as 300ms", {.always = true, .required = true});
     keys.add("reorder", reorder, a_yes_or_no(),
-             "Delay one connection at a time and reset its sender, so that later messages arrive first",
-             {.former = "overtaken"});
+             "Delay one connection at a time and reset its sender, so that later messages arrive first");
     inject.fault = constant_delay(by, reorder);
   }
   if (!is_shorthand)
     describe_settings(keys, inject.fault, Notation::step, nodes, inject.links || !inject.nodes.empty());
   keys.add("duration", inject.duration, a_duration(),
-           "Heal the fault after this time. The step waits for that, unless it has `as`, `at` or `when`",
-           {.former = kind == "pause" ? "lasting" : ""});
+           "Heal the fault after this time. The step waits for that, unless it has `as`, `at` or `when`");
   keys.add("at", inject.at, a_time(Notation::step),
            "Schedule the fault for this time after the first step, or for now if that time has passed");
   describe_trigger(keys, inject.when, std::nullopt);

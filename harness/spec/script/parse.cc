@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "harness/spec/plan/plan_sections.h"
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/plain_text.h"
 #include "harness/spec/script/names.h"
 #include "harness/spec/script/scenario.h"
@@ -94,8 +93,7 @@ class StepsParser {
   // Names that these steps define are visible only among them, since other targets skip them.
   void describe_only(Keys& keys, const std::string& suffix) {
     const Given on = keys.add("on", a_string(), "Name of the only target that runs the steps");
-    const Given except =
-        keys.add("except", a_string(), "Name of the only target that skips the steps", {.former = "but"});
+    const Given except = keys.add("except", a_string(), "Name of the only target that skips the steps");
     const Given steps = keys.add("steps", nested_steps(), "Steps for the selected targets", {.required = true});
     if (!steps) return;
     const Setting& setting = keys.map();
@@ -216,12 +214,11 @@ void describe_script_settings(Keys& keys, Scenario& scenario) {
   keys.add("name", settings.name, a_string(scenario_name_of),
            "File name without `.yaml`; it names the scenario's directory in the store", {.required = true});
   keys.add("description", script.description, a_string(), "One line that states what the scenario tests",
-           {.former = "teaches", .hint = "describe in one line what the scenario tests", .required = true});
+           {.hint = "describe in one line what the scenario tests", .required = true});
   keys.add("exploratory", script.exploratory, a_yes_or_no(),
-           "With `yes`, a fault without effect, or an unmet `needs` or `elected`, does not end the scenario",
-           {.former = "explores"});
+           "With `yes`, a fault without effect, or an unmet `needs` or `elected`, does not end the scenario");
   keys.add("strict", script.strict, a_yes_or_no(),
-           "With `no`, no step can fail, and only the checks decide the verdict", {.former = "demands"});
+           "With `no`, no step can fail, and only the checks decide the verdict");
   describe_cluster(keys, settings);
   if (settings.most_nodes) keys.reject({"nodes"}, "only a plan can use a range; specify one number");
   keys.add("seed", settings.seed, a_seed(), "Seed of the background load; `--seed` overrides it",
@@ -237,11 +234,9 @@ void describe_script_settings(Keys& keys, Scenario& scenario) {
       }};
   keys.add("extra-args", script.arguments, arguments,
            "Extra command-line arguments by target name, such as `{raftd: [--no-pre-vote]}`. Unlisted targets are "
-           "unsupported, unless the map contains `others: []`",
-           {.former = "arguments"});
+           "unsupported, unless the map contains `others: []`");
   keys.add("join-args", script.join_arguments, arguments,
-           "Like `extra-args`, but only for added nodes; requires `spares`",
-           {.former = "joining", .hidden = settings.spares == 0});
+           "Like `extra-args`, but only for added nodes; requires `spares`", {.hidden = settings.spares == 0});
   keys.reject_key_if(settings.spares == 0,
                      "applies only to nodes that are added, but the scenario has no spares; set spares: 1");
   keys.add("election-timeout", script.election_timeout, a_duration(),
@@ -281,7 +276,7 @@ void describe_scenario(Keys& keys, Scenario& scenario, std::string_view yaml) {
         .describe(inner, nested_steps(), "Steps that use the `register` workload and no extra arguments");
   };
   if (keys.add_section("fallback", describe_fallback, "Alternative for targets that do not support the main steps",
-                       {.former = "otherwise", .hidden = true})) {
+                       {.hidden = true})) {
     scenario.fallback = fallback;
   } else if (workloads == Names{"counter", "register"} && scenario.names_target) {
     scenario.fallback = with_writes_for_increments(script);
@@ -300,11 +295,11 @@ Plan scenario_settings() {
 
 Scenario parse_scenario(std::string_view yaml, const std::string& file, const std::string& target_name,
                         const Names& overrides) {
-  YamlNode root = with_current_names(parse_document(yaml, file), scenario_shape());
+  YamlNode root = parse_document(yaml, file);
   if (root.kind != YamlNode::Kind::map) {
     refuse({root, ""}, "expected a scenario: a map with name, description and steps; see docs/reference/scenario.md");
   }
-  for (const std::string& path_and_value : overrides) apply_override(root, path_and_value, scenario_shape());
+  for (const std::string& path_and_value : overrides) apply_override(root, path_and_value);
   Scenario scenario{.script = {.settings = scenario_settings()}};
   scenario.script.settings.target = target_name;
   Keys::read({root, ""}, [&](Keys& keys) { describe_scenario(keys, scenario, yaml); });

@@ -221,43 +221,5 @@ TEST(Scenario, TheNodesOfAStepCanBeReplaced) {
   EXPECT_EQ(to_yaml(step), "drop: {as: d, from: L2, to: [F2, clients]}");
 }
 
-TEST(Scenario, OldNamesOfKeysAndValuesAreStillAccepted) {
-  const std::string yaml = R"(name: x
-teaches: old names
-explores: true
-demands: yes
-spares: 1
-arguments: {raftd: [--a]}
-joining: {raftd: [--b]}
-workload: counter
-otherwise:
-  steps: [{repeat: {times: 2, steps: [{only: {but: etcd, steps: [{pause: {nodes: n1, lasting: 1s}}]}}]}}]
-steps:
-  - member: {remove: n2, ask: n1, expect: refused}
-  - member: {remove: n2, ask: n1, expect: unanswered}
-  - delay: {as: a, from: n1, to: n2, by: 1s, overtaken: yes}
-  - send: {as: W, at: n1, increment: 1, session: s, serial: 1, retry_at: n2}
-  - answer: {to: W}
-  - await: {same_members: [n1, n2]}
-  - power_failure: {as: b, nodes: n1}
-  - io_error: {as: c, nodes: n1, call: write, error: enospc}
-  - slow_disk: {as: d, nodes: n1, delay: 1s}
-  - disk_full: {as: e, nodes: n1}
-  - corrupt: {as: f, nodes: n1}
-)";
-  const Scenario scenario = parse_scenario(yaml, "x.yaml", "raftd");
-  const Script& script = scenario.script;
-  EXPECT_EQ(script.description, "old names");
-  EXPECT_TRUE(script.exploratory);
-  EXPECT_THAT(script.arguments, ElementsAre("--a"));
-  EXPECT_THAT(script.join_arguments, ElementsAre("--b"));
-  EXPECT_THAT(scenario.fallback->steps, SizeIs(2));
-  EXPECT_THAT(parse_scenario(yaml, "x.yaml", "etcd").fallback->steps, IsEmpty());
-  ASSERT_THAT(script.steps, SizeIs(11));
-  EXPECT_EQ(std::get<ChangeMember>(script.steps[0].action).expect, Expect::failed);
-  EXPECT_EQ(std::get<ChangeMember>(script.steps[1].action).expect, Expect::failed);
-  EXPECT_THAT(to_yaml(script.steps[2]), HasSubstr("reorder: yes"));
-}
-
 }  // namespace
 }  // namespace ordeal::harness::script

@@ -31,10 +31,8 @@ struct Alternatives {
     return chosen == name;
   }
 
-  bool add(std::string_view name, bool is_current, auto& member, const auto& type, std::string_view help,
-           std::string_view former = "") {
-    keys.add(name, member, type, help,
-             {.always = true, .applies = choose(name, is_current), .by_default = "none", .former = former});
+  bool add(std::string_view name, bool is_current, auto& member, const auto& type, std::string_view help) {
+    keys.add(name, member, type, help, {.always = true, .applies = choose(name, is_current), .by_default = "none"});
     return chosen == name;
   }
 };
@@ -85,7 +83,7 @@ void describe_awaited_state(Keys& keys, Alternatives& forms, Await& await) {
   if (is_line) await.what = line;
   auto [members, is_members] = awaited_or_new<SameMembers>(await);
   if (forms.add("same-members", is_members, members.nodes, a_name_list(),
-                "Wait until these nodes return the same `members.list`", "same_members"))
+                "Wait until these nodes return the same `members.list`"))
     await.what = members;
   std::string state = "continue";
   if (forms.add("clients", std::holds_alternative<ClientsContinue>(await.what), state,
@@ -207,7 +205,7 @@ void describe_operation(Keys& keys, Call& call, const Script& script) {
   keys.add("session", session, a_string(), "Client session that deduplicates retries", needed);
   keys.add("serial", serial, an_integer(1, 1000), "Request's serial number within the session", needed);
   keys.add("retry-at", call.retry_at, a_name_list(), "Nodes at which the client retries an `increment`",
-           {.applies = increments, .former = "retry_at"});
+           {.applies = increments});
   if (increments) call.value = checker::Map{{"delta", delta}, {"session", session}, {"serial", serial}};
   call.f = operations.chosen;
 }
@@ -312,11 +310,9 @@ struct StepKeys {
     add("promote", ChangeMember::Kind::promote, "Learner to promote to voter");
     add("remove", ChangeMember::Kind::remove, "Node to remove; it keeps running");
     keys.reject_map_if(kinds.chosen.empty(), "specifies no membership change; use add, promote or remove");
-    keys.add("at", change.at, a_string(), "Node that receives the request, usually the leader",
-             {.former = "ask", .required = true});
+    keys.add("at", change.at, a_string(), "Node that receives the request, usually the leader", {.required = true});
     using enum Expect;
-    const std::vector<Keyword> outcomes{
-        {"done", done}, {"rejected", failed, "refused"}, {"no-response", failed, "unanswered"}, {"any", any}};
+    const std::vector<Keyword> outcomes{{"done", done}, {"rejected", failed}, {"no-response", failed}, {"any", any}};
     keys.add("expect", change.expect, a_choice("outcome", outcomes), "Expected outcome of the change");
     keys.add("within", change.within, a_duration(), "Time allowed for the change", {.by_default = "as in `await`"});
   }
@@ -363,15 +359,14 @@ struct StepSyntax {
   std::string_view name;
   Action initial;
   Shape shape;
-  std::string_view help, former;
+  std::string_view help;
 };
 
 std::vector<StepSyntax> make_step_syntaxes() {
   std::vector<StepSyntax> all;
-  const auto add = [&](std::string_view name, const Action& initial, std::string_view help,
-                       std::string_view former = "") {
+  const auto add = [&](std::string_view name, const Action& initial, std::string_view help) {
     Action action = initial;
-    all.push_back({name, initial, Keys::expand(section_shape(step_keys(action, name, Script()))), help, former});
+    all.push_back({name, initial, Keys::expand(section_shape(step_keys(action, name, Script()))), help});
   };
   add("await", Await(), "[Wait](#waiting) for a state or an event");
   add("sleep", Await{.what = Elapsed()}, "Wait for this time");
@@ -381,16 +376,11 @@ std::vector<StepSyntax> make_step_syntaxes() {
   add("report", Let{{}, {}, true}, "Record a value for information");
   add("invoke", Invoke(), "Send a [request](#client-operations) and wait for the response");
   add("send", Send(), "Send a request without waiting");
-  add("receive", Receive(), "Wait for the response to a `send`", "answer");
+  add("receive", Receive(), "Wait for the response to a `send`");
   add("bulk", Bulk(), "Run [many operations](#bulk-operations)");
-  std::map<std::string_view, std::string_view> former{{"power-failure", "power_failure"},
-                                                      {"io-error", "io_error"},
-                                                      {"slow-disk", "slow_disk"},
-                                                      {"disk-full", "disk_full"},
-                                                      {"corrupt-file", "corrupt"}};
   for (const std::string_view kind : nemesis::kinds_of_faults()) {
     const nemesis::Fault fault = default_fault(kind);
-    add(kind, Inject{fault}, std::visit([](const auto& one) { return one.description; }, fault), former[kind]);
+    add(kind, Inject{fault}, std::visit([](const auto& one) { return one.description; }, fault));
   }
   add("drop", Inject{nemesis::Partition()}, "Drop packets in one direction");
   add("cut", Inject{nemesis::Partition()}, "Drop packets in both directions");
@@ -442,7 +432,7 @@ std::optional<Action> describe_action(Keys& keys, const Script& script) {
   for (const StepSyntax& step : step_syntaxes()) {
     if (&step == &request) break;
     const bool is_transfer = step.name == request.name;
-    const Given body = keys.add(step.name, is_transfer ? either : step.shape, step.help, {.former = step.former});
+    const Given body = keys.add(step.name, is_transfer ? either : step.shape, step.help);
     if (!body) continue;
     Action action = (is_transfer && (find(body->node, "from") || find(body->node, "to")) ? request : step).initial;
     Keys::read(*body, step_keys(action, step.name, script));

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/plain_text.h"
 #include "harness/spec/target/target_sections.h"
 
@@ -22,8 +21,9 @@ void require_capture_name(const Entry& entry) {
   }
   const std::string variable = "${" + entry.key + "}";
   if (entry.key == "group" || entry.key == "group-size") return;  // a captured value hides these two
-  if (std::ranges::count(of_node.names, entry.key) > 0 || with_current_variables(variable) != variable ||
-      CaptureNames{"here", "nodes", "peers"}.contains(entry.key)) {
+  // In a stored run, ${folder} means ${node-dir}.
+  if (std::ranges::count(of_node.names, entry.key) > 0 ||
+      CaptureNames{"here", "nodes", "peers", "folder"}.contains(entry.key)) {
     refuse(entry.place, "capture", fmt::format("{} is a built-in variable; choose another name", variable));
   }
 }

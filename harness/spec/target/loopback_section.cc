@@ -66,7 +66,7 @@ void describe_ports(Keys& keys, Target& target) {
   const Given declared =
       keys.add("peer-port", port | variable,
                "TCP port for traffic between nodes; faults with `scope: peers` affect only this port",
-               {.by_default = "port at the end of `member`, if any", .former = "peer_port"});
+               {.by_default = "port at the end of `member`, if any"});
   if (!keys.is_reading()) return;
   if (given) loopback = loopback_of(*given);
   require_declared_ports(keys.map(), loopback);

@@ -87,7 +87,7 @@ void describe_members(Keys& keys, MemberRequests& members) {
   enum { runs, exits, rejoins } removed = runs;
   keys.add(
       "removed", removed,
-      a_choice("behavior of a removed member", {{"runs", runs}, {"exits", exits, "ends"}, {"rejoins", rejoins}}),
+      a_choice("behavior of a removed member", {{"runs", runs}, {"exits", exits}, {"rejoins", rejoins}}),
       "Whether a removed server keeps running, shuts itself down, or would join again, so that ordeal must kill it");
   members.removed_ends = removed == exits;
   members.removed_rejoins = removed == rejoins;

@@ -45,9 +45,8 @@ void describe_rule(Keys& keys, ResponseRule& rule, Protocol protocol, const std:
                      "requires exactly one of equals: VALUE and exists: true|false");
   const auto possibly_empty = [](const Setting& value) { return value.node.quoted ? value.node.text : text_of(value); };
   keys.add("equals", rule.equals, a_string(possibly_empty), "Value of `field`");
-  const Given exists = keys.add("exists", a_boolean(),
-                                "`true` if `field` must be present and not null, `false` if it must be missing or null",
-                                {.former = protocol == Protocol::http ? "there" : ""});
+  const Given exists = keys.add(
+      "exists", a_boolean(), "`true` if `field` must be present and not null, `false` if it must be missing or null");
   rule.there = exists && truth_of(*exists);
   keys.reject_map_if(rule.field.empty() && (rule.equals || exists),
                      "equals and exists require a field; add one, such as field: /node/value");

@@ -11,7 +11,6 @@
 
 #include "harness/spec/plan/fault_values.h"
 #include "harness/spec/plan/plan_sections.h"
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/suggestion.h"
 #include "harness/spec/target/protocol.h"
@@ -210,14 +209,13 @@ void describe_corruptible(Keys& keys, nemesis::CorruptibleFiles& files) {
   for (const std::int64_t kind : kinds) files.kinds.push_back(static_cast<nemesis::CorruptKind>(kind));
   keys.add("skip-tail", files.spared_at_end, a_size(),
            "Size of the region at the end of the file (ignoring trailing zeros) to leave intact, because corruption "
-           "there looks like a torn write",
-           {.former = "spare-end"});
+           "there looks like a torn write");
 }
 
 void describe_disk(Keys& keys, Target& target) {
   keys.add("directory-sync", target.journaled_names,
            a_choice("directory sync mode", {{"strict", false}, {"journaled", true}}),
-           "Which directory changes survive a power failure", {.former = "names"});
+           "Which directory changes survive a power failure");
   const auto glob = a_string([](const Setting& item) {
     if (text_of(item).find("${") == std::string::npos) return item.node.text;
     refuse(item, "variables are not supported here; use *, or a path relative to the node's directory");
@@ -230,8 +228,7 @@ void describe_disk(Keys& keys, Target& target) {
       a_list(a_section<nemesis::CorruptibleFiles>(describe_corruptible), "[{files: wal-*.log, kinds: [bit-flip]}]"),
       "Files in which the server must detect corruption, for the `corrupt-file` fault");
   keys.add("corruption-messages", target.refusals, a_list(a_string(), example_of_alarms, Items::any_number),
-           "Strings that a node may log after one of its files was corrupted, even if they match `log-alarms`",
-           {.former = "refusals"});
+           "Strings that a node may log after one of its files was corrupted, even if they match `log-alarms`");
   keys.add(
       "halt-messages", target.halt_messages, a_list(a_string(), "[storage is disabled]", Items::any_number),
       "Strings with which a node stops serving after an injected disk error or corruption, without exiting; ordeal "
@@ -242,8 +239,7 @@ void describe_upgrade(Keys& keys, Target& target) {
   const OtherVersion unchanged{.binary = "", .image = target.image};
   OtherVersion& other = target.upgrade.emplace(unchanged);
   describe_program(keys, other);
-  keys.add("extra-args", other.words, an_argument_list("[--new]"), "Arguments to append to the command",
-           {.former = "words"});
+  keys.add("extra-args", other.words, an_argument_list("[--new]"), "Arguments to append to the command");
   if (const Given map = keys.add("environment", map_shape(a_string()), "Additional environment variables"))
     other.environment = read_environment(*map);
   keys.reject_map_if(other == unchanged,
@@ -256,10 +252,9 @@ void describe_start(Keys& keys, Target& target) {
            "Installation hint, printed if the binary is missing or too old");
   keys.add("version", target.version, a_section<VersionProbe>(describe_version), "[Minimum version](#version)");
   keys.add("first-node-args", target.words_of_first, an_argument_list("[--bootstrap]"),
-           "Extra arguments for the first node, such as `[--bootstrap]`", {.former = "words_of_first"});
+           "Extra arguments for the first node, such as `[--bootstrap]`");
   keys.add("other-node-args", target.words_of_others, an_argument_list(R"(["--join=${first.ip}:80"])"),
-           R"(Extra arguments for all other nodes, such as `["--join=${first.ip}:80"]`)",
-           {.former = "words_of_others"});
+           R"(Extra arguments for all other nodes, such as `["--join=${first.ip}:80"]`)");
   if (const Given map = keys.add("environment", map_shape(a_string()), "Environment variables to add to ordeal's own"))
     target.environment = read_environment(*map);
   keys.add("directory", target.directory, a_template(),
@@ -277,8 +272,7 @@ void describe_start(Keys& keys, Target& target) {
            "[Steps](#setup) that initialize the cluster");
   const std::vector<Keyword> signals{{"SIGTERM", SIGTERM}, {"SIGINT", SIGINT},   {"SIGQUIT", SIGQUIT},
                                      {"SIGHUP", SIGHUP},   {"SIGUSR1", SIGUSR1}, {"SIGUSR2", SIGUSR2}};
-  keys.add("stop-signal", target.stop_signal, a_choice("signal", signals), "Signal for a graceful shutdown",
-           {.former = "stop_signal"});
+  keys.add("stop-signal", target.stop_signal, a_choice("signal", signals), "Signal for a graceful shutdown");
   keys.add("member", target.member, a_template(of_member_template),
            "Format of one entry in `${members}`, such as `${node}=http://${ip}:2380`");
 }
@@ -307,7 +301,7 @@ void describe_target(Keys& keys, Target& target) {
   // load_target_file() has resolved these two.
   keys.add("extends", a_string(), "[Base target](#inheritance)");
   keys.reject_key_if(true, "cannot be resolved here; use a complete target file");
-  keys.add("extra-args", list_shape(a_string()), "Arguments to append to the base's command", {.former = "words"});
+  keys.add("extra-args", list_shape(a_string()), "Arguments to append to the base's command");
   keys.reject_key_if(true, "requires extends; name the base target with extends, or put the arguments in command");
   keys.add("tied-to", map_shape(list_shape(a_string())),
            "Keys that are [not inherited](#inheritance) if another is replaced");
@@ -326,18 +320,16 @@ void describe_target(Keys& keys, Target& target) {
       target.activities[entry.key] = text_of(setting_of(*map, entry));
   }
   keys.add("elects-within", target.elects_within, a_duration(),
-           "[Time to recover](#timing) after a fault; [calibration](#calibration) may raise the default",
-           {.former = "elects_within"});
+           "[Time to recover](#timing) after a fault; [calibration](#calibration) may raise the default");
   const Given timeout =
       keys.add("election-timeout", a_duration() | map_shape(a_duration()), "The server's [election timeout](#timing)",
-               {.by_default = "[calibrated](#calibration)", .former = "election_timeout"});
+               {.by_default = "[calibrated](#calibration)"});
   if (timeout) read_election_timeouts(*timeout, target);
   keys.add_section("consistency", bound_to(describe_consistency, target.promises),
-                   "[Consistency model](#consistency) that the system guarantees",
-                   {.by_default = "strongest model", .former = "promises"});
+                   "[Consistency model](#consistency) that the system guarantees", {.by_default = "strongest model"});
   const Describe alarm = bound_to(describe_alarm, target);
   if (const Given alarms = keys.add("log-alarms", list_shape(section_shape(alarm), true),
-                                    "[Log messages](#log-alarms) that fail the run", {.former = "log_alarms"})) {
+                                    "[Log messages](#log-alarms) that fail the run")) {
     for (const Setting& item : items_or_none_of(*alarms, example_of_alarms)) Keys::read(item, alarm);
   }
   keys.add("sanitizers", target.checks_sanitizers, a_boolean(),
@@ -371,9 +363,7 @@ std::map<std::string, std::string> read_environment(const Setting& setting, cons
 
 void describe_files(Keys& keys, std::vector<NodeFile>& files) {
   const auto file = a_section<NodeFile>(describe_node_file);
-  Shape by_path = map_shape(file);
-  by_path.has_template_keys = true;
-  const Given map = keys.add("files", by_path, "[Files](target.md#files) to write before a node starts");
+  const Given map = keys.add("files", map_shape(file), "[Files](target.md#files) to write before a node starts");
   if (!map) return;
   for (const Entry& entry : entries_of(*map, R"(specify paths and contents, such as "${data}/myid": "${id}")")) {
     const Setting value{entry.value, map->path + "." + quotable(entry.key)};
@@ -387,7 +377,7 @@ const Shape& target_shape() {
 }
 
 Target parse_target(std::string_view yaml, const std::string& file) {
-  return parse_target(with_current_names(parse_document(yaml, file), target_shape()));
+  return parse_target(parse_document(yaml, file));
 }
 
 Target parse_target(const YamlNode& root) {

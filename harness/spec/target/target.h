@@ -196,7 +196,7 @@ const Shape& target_shape();  // the keys of a target file (shape.h)
 
 // These throw ConfigError. For a file that extends another, use load_target().
 Target parse_target(std::string_view yaml, const std::string& file);
-Target parse_target(const YamlNode& document);  // with current names (aliases.h)
+Target parse_target(const YamlNode& document);
 
 // `name` may end in @GROUP, which sets the key `group`.
 // `name` is a path if it contains a slash or ends in .yaml. Otherwise it is a file of configs/targets/, first in the

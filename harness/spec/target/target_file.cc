@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include <boost/algorithm/string/replace.hpp>
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/document_yaml.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/target/limits_section.h"
@@ -116,7 +115,7 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
 Document read_document(const std::string& name, const fs::path& config_directory, int bases) {
   const fs::path file = find_target(name, config_directory);
   Document document{.root = {}, .text = read_input_file(file, "target")};
-  document.root = with_current_names(parse_document(document.text, file.string()), target_shape());
+  document.root = parse_document(document.text, file.string());
   document.source = document_yaml(document.root) + target_and_group(name, config_directory).second;
   if (document.text.find(here) != std::string::npos) {
     replace_here(document.root, fs::absolute(file).lexically_normal().parent_path());
@@ -155,7 +154,7 @@ TargetFile load_target_file(const std::string& name, const fs::path& config_dire
 
 TargetFile with_calibration(TargetFile file, const Calibration& calibration) {
   if (file.target.calibration) return file;
-  YamlNode root = with_current_names(parse_document(file.yaml, file.target.name), target_shape());
+  YamlNode root = parse_document(file.yaml, file.target.name);
   root.entries.push_back({"calibration", root.place, parse_document(to_yaml(calibration), "calibration")});
   read_timing(root, file.target);
   file.yaml = document_yaml(root);

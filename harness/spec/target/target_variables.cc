@@ -9,7 +9,6 @@
 #include <filesystem>
 #include <optional>
 
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/suggestion.h"
 #include "harness/transport/url.h"
@@ -178,7 +177,7 @@ std::optional<std::string> find_captured(std::string_view name, const NodeVariab
 }  // namespace
 
 std::string template_of(const Setting& setting, const Allowed& allowed) {
-  std::string text = with_current_variables(text_of(setting));
+  std::string text = text_of(setting);
   const auto check = [&](std::string_view name) {
     if (name == "$") return "";
     // with_qualified_captures() has checked the name, but not a suffix such as :base64, which only clients support.

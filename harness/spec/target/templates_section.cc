@@ -148,8 +148,7 @@ void describe_request(Keys& keys, OperationTemplate& request, const TemplateKind
   if (keys.has("version")) variables.emplace_back("version");
   const std::set<std::string> used = describe_payload(keys, request, protocol, variables);
   keys.add("responses", request.answers, a_rule_list(protocol, kind.outcomes),
-           "Rules for this request; `cas` and `cas-absent` need a `mismatch` or `fail` rule for a failed comparison",
-           {.former = is_http ? "answers" : ""});
+           "Rules for this request; `cas` and `cas-absent` need a `mismatch` or `fail` rule for a failed comparison");
   const Given echoes =
       keys.add("echoes", map_shape(a_string()),
                "Map from JSON pointers to the values that a successful response repeats from the request");
@@ -212,8 +211,7 @@ Common describe_common(Keys& keys, ClientTemplates& templates, Protocol protocol
            a_choice("key format", {{"any", any}, {"alphanumeric", alphanumeric}, {"integer", integer}}),
            "[Format of the keys](#keys) that the system accepts");
   keys.add("responses", common.answers, a_rule_list(protocol, write_kind.outcomes),
-           "[Rules](#response-rules) for every request, tried after the request's own rules",
-           {.former = protocol == Protocol::http ? "answers" : ""});
+           "[Rules](#response-rules) for every request, tried after the request's own rules");
   if (protocol == Protocol::resp)
     common.answers.push_back({.is = Meaning::not_leader, .status = resp_error, .matches = "^(MOVED|ASK) "});
   return common;

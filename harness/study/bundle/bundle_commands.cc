@@ -2,9 +2,8 @@
 
 #include <re2/re2.h>
 
-#include "harness/spec/schema/aliases.h"
+#include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/shell_word.h"
-#include "harness/spec/script/scenario.h"
 #include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
@@ -31,11 +30,10 @@ void list_commands(const YamlNode& node, const std::string& path, std::vector<st
 std::vector<std::string> bundle_commands(const RunDirectory& unpacked) {
   std::vector<std::string> lines;
   const std::string target = load_target_file(unpacked.target(), {}).yaml;
-  list_commands(with_current_names(parse_document(target, unpacked.target()), target_shape()), "", lines);
+  list_commands(parse_document(target, unpacked.target()), "", lines);
   for (const std::filesystem::path& file : {unpacked.scenario(), unpacked.shrunk_scenario(), unpacked.regression()}) {
     if (std::filesystem::exists(file))
-      list_commands(with_current_names(parse_document(read_file(file), file), script::scenario_shape()), file.stem(),
-                    lines);
+      list_commands(parse_document(read_input_file(file, "scenario"), file), file.stem(), lines);
   }
   return lines;
 }

@@ -9,7 +9,6 @@
 #include <set>
 
 #include "harness/record/redaction/credentials.h"
-#include "harness/spec/schema/aliases.h"
 #include "harness/spec/schema/document_yaml.h"
 #include "harness/spec/target/target.h"
 #include "os/descriptor.h"
@@ -243,7 +242,7 @@ void name_program(YamlNode& root, const fs::path& program, const LocalPaths& pat
 
 PortableTarget portable_target(const std::string& yaml, const fs::path& program, const std::vector<fs::path>& extra,
                                LocalPaths& paths) {
-  YamlNode root = with_current_names(parse_document(yaml, "target.yaml"), target_shape());
+  YamlNode root = parse_document(yaml, "target.yaml");
   for (const fs::path& path : extra) {
     if (paths.root_of(path.string()).empty()) paths.add_root(path);
   }

@@ -9,6 +9,7 @@
 #include "harness/record/directory/recorded_run.h"
 #include "harness/report/write_reports.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/spec/schema/input_file.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/study/explain/ablation.h"
 #include "harness/study/explain/causality_run.h"
@@ -54,8 +55,9 @@ class Experimenter {
 
   Experiments run(const RunDirectory& folder) && {
     if (std::filesystem::exists(folder.shrunk_scenario()))
-      try_steps(with_listing(run_.test, read_file(folder.shrunk_scenario()), "shrunk-scenario").script, {},
-                "the shrunk scenario");
+      try_steps(
+          with_listing(run_.test, read_input_file(folder.shrunk_scenario(), "scenario"), "shrunk-scenario").script, {},
+          "the shrunk scenario");
     if (!run_.test.policy.is_schedule) {
       try_steps(run_.test.script, run_.results->load_ended, "the recorded scenario");
     } else {

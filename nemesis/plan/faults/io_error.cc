@@ -15,8 +15,8 @@ const Words<DiskCall>& words(DiskCall) {
 
 const Words<DiskError>& words(DiskError) {
   static const Words<DiskError> table{
-      {DiskError::eio, "EIO", "Input/output error", "eio"},
-      {DiskError::enospc, "ENOSPC", "No space left on device", "enospc"},
+      {DiskError::eio, "EIO", "Input/output error"},
+      {DiskError::enospc, "ENOSPC", "No space left on device"},
   };
   return table;
 }

@@ -52,8 +52,7 @@ struct MembershipSpec {
     settings.same({.name = "min-voters",
                    .in_schedule = "least-voters",
                    .help = "Minimum number of voters that a change must leave",
-                   .most = 250,
-                   .former = "least-voters"},
+                   .most = 250},
                   &MembershipSpec::least_voters, &Membership::least_voters);
   }
   std::optional<Mistake> mistake(const RunSize& size) const;

@@ -8,7 +8,7 @@ const Words<Torn>& words(Torn) {
   static const Words<Torn> table{
       {Torn::no, "false", "Discard all unsynced writes"},
       {Torn::yes, "true", "Keep a prefix of the unsynced writes, or all but one page of a file"},
-      {Torn::draw, "random", "Choose true or false at random for each fault", "draw"},
+      {Torn::draw, "random", "Choose true or false at random for each fault"},
   };
   return table;
 }
