@@ -3,9 +3,12 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "checker/event.h"
 #include "checker/verdict.h"
@@ -13,6 +16,19 @@
 namespace ordeal::checker {
 
 struct LinearizableOptions;
+
+// One of the violations that a check has found.
+struct NamedViolation {
+  std::string anomaly;  // in words that do not depend on values and nodes: "two leaders"
+  std::string sentence{};
+  std::optional<Interval> interval{};  // nullopt: the check does not keep times
+};
+using NamedViolations = std::vector<NamedViolation>;
+
+inline void add_if_new(NamedViolations& violations, NamedViolation violation) {
+  if (std::ranges::count(violations, violation.anomaly, &NamedViolation::anomaly) == 0)
+    violations.push_back(std::move(violation));
+}
 
 class EventCheck {
  public:
@@ -38,9 +54,9 @@ class EventCheck {
   // is empty, the witness has only the key and the indices of the events that are needed.
   virtual Finding finding(const History& history) const = 0;
 
-  // The kind of violation that finding() reports, in words that do not depend on values and nodes: "two leaders".
-  // Empty: there is none, or the check knows only one kind.
-  virtual std::string anomaly() const { return {}; }
+  // At least one violation of each anomaly, so that a known one hides no other. The first is that of finding(). Empty:
+  // there is none, or the check knows only one anomaly.
+  virtual NamedViolations anomalies() const { return {}; }
 };
 
 // A check that judges objects by what clients did to them. It needs to know nothing else about the history.

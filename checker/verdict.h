@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -25,6 +26,23 @@ inline constexpr Verdict worse(Verdict a, Verdict b) {
   return a < b ? b : a;
 }
 std::string to_string(Verdict verdict);  // "valid", "not-exercised", "unknown", "unavailable", "invalid"
+
+// A time on the clock of a history, with both ends. By default it is all of the history.
+struct Interval {
+  std::chrono::nanoseconds from{0}, to = std::chrono::nanoseconds::max();
+  bool contains(std::chrono::nanoseconds time) const { return from <= time && time <= to; }
+};
+
+// What the witness of a linearizability violation shows, if it has a common name.
+enum class WitnessAnomaly : std::uint8_t {
+  unnamed,
+  stale_read,
+  lost_write,  // only later events tell it from a stale read, so the search for an order never names it
+  dirty_read,
+  lost_update,
+  unexpected_value,
+  double_acquire
+};
 
 // A state that was still possible just before the history became impossible, in words.
 struct LastState {
@@ -69,6 +87,9 @@ struct Witness {
   std::vector<std::string> cycle = {};
   // Whether algorithms that share nothing with the engines agree; nullopt: they could not tell.
   std::optional<bool> confirmed = {};
+  // The parts from which name_violation() composes `explanation`. They are not stored.
+  WitnessAnomaly anomaly = WitnessAnomaly::unnamed;
+  std::string account = {};
 };
 
 // The result of one check.

@@ -123,6 +123,14 @@ struct AvailabilityCheck::State {
     group.observe(event);
   }
 
+  void for_each_longest_outage(const auto& visit) const {
+    for (const auto& [name, waits] : groups) {
+      if (waits.outage()) visit(*waits.outage());
+    }
+    if (cluster.outage()) visit(*cluster.outage());
+    if (const auto outage = keys.longest()) visit(*outage);
+  }
+
   Finding finding_of(const WriteOutage& outage) const {
     const std::string faults = outage.faults.empty()
                                    ? "no fault stopped a node or cut a link between nodes during the outage"
@@ -170,17 +178,27 @@ void AvailabilityCheck::observe(const Event& event) {
   event.process == nemesis_process ? state_->observe_harness(event) : state_->observe_client(event);
 }
 
+NamedViolations AvailabilityCheck::anomalies() const {
+  NamedViolations found;
+  const auto add = [&](const auto& outage) {
+    const Finding finding = state_->finding_of(outage);
+    if (finding.verdict == Verdict::unavailable)
+      found.push_back({"outage", finding.summary, Interval{outage.from, outage.to}});
+  };
+  state_->for_each_longest_outage(add);
+  for (const auto& [from, outage] : state_->cluster.proven_outages()) {
+    if (from != state_->cluster.outage()->from) add(outage);
+  }
+  return found;
+}
+
 Finding AvailabilityCheck::finding() const {
   const State& seen = *state_;
   Finding finding{.check = "availability"};
-  const auto consider = [&](const auto& outage) {
-    if (!outage) return;
-    Finding other = seen.finding_of(*outage);
+  seen.for_each_longest_outage([&](const auto& outage) {
+    Finding other = seen.finding_of(outage);
     if (other.verdict > finding.verdict || finding.verdict == Verdict::valid) finding = std::move(other);
-  };
-  for (const auto& [name, waits] : seen.groups) consider(waits.outage());
-  consider(seen.cluster.outage());
-  consider(seen.keys.longest());
+  });
   if (finding.verdict != Verdict::valid) return finding;
   if (!seen.has_writes) return skipped_finding(finding.check, "no client attempted a write under load");
   if (seen.cluster.is_mostly_unchecked()) finding.verdict = Verdict::not_exercised;

@@ -41,7 +41,7 @@
 #include <vector>
 
 #include "checker/event.h"
-#include "checker/verdict.h"
+#include "checker/event_check.h"
 
 namespace ordeal::checker {
 
@@ -61,7 +61,8 @@ class AvailabilityCheck {
   void end(std::chrono::nanoseconds load_ended);    // from here on no more
   void observe(const Event& event);                 // in the order of the history
 
-  Finding finding() const;  // unavailable: with the times, the set, and what was struck meanwhile
+  Finding finding() const;            // unavailable: with the times, the set, and what was struck meanwhile
+  NamedViolations anomalies() const;  // all outages, that of finding() first
 
  private:
   struct State;

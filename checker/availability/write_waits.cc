@@ -69,7 +69,7 @@ void WriteWaits::observe(const Event& write) {
   if (was_declined(write) || !conditions_.is_under_load) return;
   if (was_served(write)) {
     end_wait();
-    if (!is_certain_) outage_.reset();
+    if (proven_.empty()) outage_.reset();
   } else if (is_healthy(write.node)) {
     ++now_.failed;
     last_failure_ = now_.wanted;
@@ -159,11 +159,12 @@ void WriteWaits::check_bound() {
 }
 
 void WriteWaits::report(Duration from, const std::string& evidence) {
-  is_certain_ |= !conditions_.backoff.may_explain_outage_at(now_.time);
-  if (outage_ && outage_->to - outage_->from > now_.time - from) return;
-  outage_ = {
+  const WriteOutage outage{
       from, now_.time,
       fmt::format("no write{} succeeded {}", group_.value_or("").empty() ? "" : " to group " + *group_, evidence)};
+  if (!conditions_.backoff.may_explain_outage_at(now_.time)) proven_[from] = outage;
+  if (outage_ && outage_->to - outage_->from > now_.time - from) return;
+  outage_ = outage;
   outage_->last_error = last_error_;
   // The end of a run heals its faults, so those that explain an outage are often gone just before it ends.
   for (const auto& [problem, until] : wait_.last_active) {

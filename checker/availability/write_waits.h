@@ -58,6 +58,7 @@ class WriteWaits {
 
   bool is_idle() const;  // nobody has tried to write for the whole bound
   const std::optional<WriteOutage>& outage() const { return outage_; }
+  const std::map<std::chrono::nanoseconds, WriteOutage>& proven_outages() const { return proven_; }  // by their start
   bool is_mostly_unchecked() const { return 2 * unchecked_ > load_; }
   std::string summary() const;
 
@@ -102,8 +103,8 @@ class WriteWaits {
   Wait wait_;
   Duration load_{0}, healthy_load_{0}, unchecked_{0}, longest_wait_{0};
   std::map<std::string, Duration> causes_;
-  std::optional<WriteOutage> outage_;
-  bool is_certain_ = false;  // that TCP does not explain the outage
+  std::optional<WriteOutage> outage_;                       // the longest
+  std::map<std::chrono::nanoseconds, WriteOutage> proven_;  // those that TCP does not explain
 };
 
 }  // namespace ordeal::checker

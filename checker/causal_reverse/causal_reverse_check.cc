@@ -113,6 +113,7 @@ void CausalReverseCheck::was_read(const Event& read, OperationPlace place) {
 
 void CausalReverseCheck::complain(Violation violation) {
   ++wrong_;
+  add_if_new(anomalies_, {violation.anomaly, violation.sentence});
   if (first_) return;
   violation_ = (violation.key ? fmt::format("table {}: ", *violation.key) : "") + violation.sentence;
   first_ = std::move(violation);

@@ -34,7 +34,7 @@ class CausalReverseCheck final : public ObjectCheck {
   void observe(const Event& event) override;
   const std::optional<std::string>& violation() const override { return violation_; }
   Finding finding(const History& history) const override;  // not_exercised: no read saw an element
-  std::string anomaly() const override { return first_ ? first_->anomaly : ""; }
+  NamedViolations anomalies() const override { return anomalies_; }
   std::size_t bytes() const override { return written_ * 160; }
   std::string initially() const override { return began_with_.is_nil() ? "empty" : to_string(began_with_); }
 
@@ -73,6 +73,7 @@ class CausalReverseCheck final : public ObjectCheck {
   std::unordered_map<Process, Open> open_;
   std::size_t written_ = 0, reads_ = 0, wrong_ = 0;
   std::optional<Violation> first_;
+  NamedViolations anomalies_;
   std::optional<std::string> violation_;  // its sentence
 };
 

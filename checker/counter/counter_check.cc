@@ -129,9 +129,13 @@ class CounterCheck final : public ObjectCheck {
     return finding;
   }
 
-  std::string anomaly() const override {
-    const auto all = all_violations();
-    return all.empty() ? "" : all.front().anomaly;
+  NamedViolations anomalies() const override {
+    NamedViolations found;
+    for (const CounterViolation& one : violations_) add_if_new(found, {one.anomaly, one.sentence});
+    for (const auto& [key, counter] : counters_) {
+      if (const auto one = uncounted(key, counter)) add_if_new(found, {one->anomaly, one->sentence});
+    }
+    return found;
   }
 
   std::size_t bytes() const override {

@@ -17,7 +17,7 @@ class GroupStatusCheck final : public EventCheck {
   void observe(const Event& event) override;
   const std::optional<std::string>& violation() const override { return violation_; }
   Finding finding(const History& history) const override;
-  std::string anomaly() const override { return decisive().anomaly(); }
+  NamedViolations anomalies() const override { return anomalies_; }
 
  private:
   struct OfGroup {
@@ -26,15 +26,17 @@ class GroupStatusCheck final : public EventCheck {
     std::vector<std::string> members;
   };
 
-  const StatusCheck& decisive() const;
-  std::string attributed(const std::string& sentence) const;
+  void collect(const StatusCheck& check, const std::string& group);
 
   StatusCheck ordinary_;
   Group under_test_{.is_role = true};
   std::unordered_map<std::string, OfGroup> groups_;
   History faults_;  // a group catches up on them with its next status
   std::set<std::string> reporting_;
-  std::optional<std::string> violation_, failing_group_;
+  std::optional<std::string> violation_;
+  std::string failing_group_, failure_prefix_;  // of the first violation
+  std::optional<Finding> first_failure_;        // only once the check of that group is gone
+  NamedViolations anomalies_;
 };
 
 }  // namespace ordeal::checker

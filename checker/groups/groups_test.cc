@@ -191,6 +191,25 @@ TEST(GroupStatusCheck, LetsOnlyANewReplicaStartFromNothing) {
   }
 }
 
+TEST(GroupStatusCheck, ContinuesAfterAViolationInAnotherGroup) {
+  GroupStatusCheck check;
+  const auto report = [&](const char* group, const char* node, const char* role, std::int64_t term) {
+    check.observe({.process = nemesis_process,
+                   .type = EventType::info,
+                   .f = group_status_observation,
+                   .value = Map{{"group", group}, {"node", node}, {"role", role}, {"term", term}}});
+  };
+  report("a", "n1", "follower", 2);
+  report("a", "n1", "follower", 1);
+  report("b", "n1", "leader", 3);
+  report("b", "n2", "leader", 3);
+  const NamedViolations found = check.anomalies();
+  ASSERT_EQ(found.size(), 2U);
+  EXPECT_EQ(found[0].anomaly, "term fell");
+  EXPECT_EQ(found[1].sentence, "in group b, split brain: n1 and n2 were both leader in term 3");
+  EXPECT_EQ(check.finding({}).summary, found[0].sentence);
+}
+
 TEST(GroupStatusCheck, AllowsOneLeaderPerTermInEachGroup) {
   GroupStatusCheck check;
   for (const Group& group : example_groups()) check.observe(group_event(group));

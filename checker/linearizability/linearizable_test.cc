@@ -71,24 +71,26 @@ TEST(Linearizable, ExplainsARegisterViolationInASentence) {
       {stale_read,
        "Stale read on key 7: process 2 read 1 (events 4 to 5), but process 1 had already overwritten that value with 2 "
        "before this read began. First, process 0's write of 1 (events 0 to 1) completed. Then process 1's write of 2 "
-       "(events 2 to 3) began and completed. The stale read began after that, and no other operation could have "
+       "(events 2 to 3) began and completed. Process 2's read began after that, and no other operation could have "
        "restored 1 before it completed at event 5."},
       {"1 invoke write 2; 1 ok write 2; 2 invoke read; 2 ok read",
        "Stale read on key 7: process 2 read nil (events 2 to 3), but process 1 had already overwritten that value with "
        "2 before this read began. The initial value was nil. Then process 1's write of 2 (events 0 to 1) began and "
-       "completed. The stale read began after that, and no other operation could have restored nil before it completed "
+       "completed. Process 2's read began after that, and no other operation could have restored nil before it "
+       "completed "
        "at event 3."},
       {"0 invoke write 1; 0 info write; 1 invoke read; 1 ok read 1; 1 invoke write 2; 1 ok write 2; 2 invoke read; 2 "
        "ok read 1",
        "Stale read on key 7: process 2 read 1 (events 6 to 7), but process 1 had already overwritten that value with 2 "
        "before this read began. First, process 0's write of 1 (invoked at event 0, indeterminate) took effect, as "
        "process 1's read of 1 (events 2 to 3) shows. Then process 1's write of 2 (events 4 to 5) began and completed. "
-       "The stale read began after that, and no other operation could have restored 1 before it completed at event 7."},
+       "Process 2's read began after that, and no other operation could have restored 1 before it completed at event "
+       "7."},
       {"0 invoke write 1; 0 ok write 1; 0 invoke write 1; 0 ok write 1; 1 invoke write 2; 1 ok write 2; 2 invoke read; "
        "2 ok read 1",
        "Stale read on key 7: process 2 read 1 (events 6 to 7), but process 1 had already overwritten that value with 2 "
        "before this read began. First, process 0's write of 1 (events 2 to 3) completed. Then process 1's write of 2 "
-       "(events 4 to 5) began and completed. The stale read began after that, and no other operation could have "
+       "(events 4 to 5) began and completed. Process 2's read began after that, and no other operation could have "
        "restored 1 before it completed at event 7."},
       {"0 invoke write 1; 0 ok write 1; 2 invoke read; 2 ok read 9; 1 invoke write 9; 1 ok write 9",
        "Unexpected value on key 7: process 2 read 9 (events 2 to 3), but no operation had written 9 by then."},

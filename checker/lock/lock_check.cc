@@ -279,6 +279,7 @@ struct LockCheck::State {
       }
       const LockViolation& worst = violations.front();
       finding.witness = witness_of(history, worst.key, worst.culprit, worst.others, explanation(worst, history));
+      if (worst.anomaly == std::string_view("lost")) finding.witness->anomaly = WitnessAnomaly::stale_read;
     }
     return finding;
   }
@@ -309,8 +310,10 @@ const std::optional<std::string>& LockCheck::violation() const {
   return state_->first;
 }
 
-std::string LockCheck::anomaly() const {
-  return state_->violations.empty() ? "" : state_->violations.front().anomaly;
+NamedViolations LockCheck::anomalies() const {
+  NamedViolations found;
+  for (const LockViolation& one : state_->violations) add_if_new(found, {one.anomaly, one.sentence});
+  return found;
 }
 
 Finding LockCheck::finding(const History& history) const {

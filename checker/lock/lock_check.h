@@ -58,7 +58,7 @@ class LockCheck final : public ObjectCheck {
   const std::optional<std::string>& violation() const override;
 
   Finding finding(const History& history) const override;  // not_exercised: no acquire succeeded
-  std::string anomaly() const override;
+  NamedViolations anomalies() const override;
   std::size_t bytes() const override;
   std::string initially() const override;
 

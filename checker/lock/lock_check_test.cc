@@ -16,6 +16,8 @@
 #include "checker/testing/object_events.h"
 #include "checker/testing/small_histories.h"
 
+#include "checker/testing/first_anomaly.h"
+
 namespace ordeal::checker {
 namespace {
 
@@ -126,7 +128,7 @@ TEST(LockCheck, KnowsAViolationAsSoonAsTheAcquireHasReturned) {
   EXPECT_FALSE(check.violation());
   check.observe(history[3]);
   EXPECT_TRUE(check.violation());
-  EXPECT_EQ(check.anomaly(), "overlap");
+  EXPECT_EQ(first_anomaly(check), "overlap");
 }
 
 TEST(LockCheck, JudgesEachLockByItself) {

@@ -98,9 +98,11 @@ class LogCheck final : public ObjectCheck {
 
   const std::optional<std::string>& violation() const override { return first_violation_; }
 
-  std::string anomaly() const override {
-    const LogViolations found = conclude().first;
-    return found.by_kind.empty() ? "" : name_of_anomaly(found.by_kind.begin()->first);
+  NamedViolations anomalies() const override {
+    NamedViolations found;
+    const LogViolations violations = conclude().first;
+    for (const auto& [kind, entry] : violations.by_kind) found.push_back({name_of_anomaly(kind), entry.first.sentence});
+    return found;
   }
 
   Finding finding(const History& history) const override {

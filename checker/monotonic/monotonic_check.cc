@@ -161,13 +161,11 @@ void MonotonicCheck::was_read(const Event& read, const Open& call, const List& r
 void MonotonicCheck::complain(const Event& event, OperationPlace culprit, std::string anomaly, std::string sentence,
                               std::vector<OperationPlace> others) {
   ++wrong_;
+  add_if_new(anomalies_, {std::move(anomaly), sentence});
   if (first_) return;
   violation_ = (event.key ? fmt::format("sequence {}: ", *event.key) : "") + sentence;
-  first_ = Violation{.anomaly = std::move(anomaly),
-                     .sentence = std::move(sentence),
-                     .key = event.key,
-                     .culprit = culprit,
-                     .others = std::move(others)};
+  first_ =
+      Violation{.sentence = std::move(sentence), .key = event.key, .culprit = culprit, .others = std::move(others)};
 }
 
 Finding MonotonicCheck::finding(const History& history) const {

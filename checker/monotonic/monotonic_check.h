@@ -39,7 +39,7 @@ class MonotonicCheck final : public ObjectCheck {
   void observe(const Event& event) override;
   const std::optional<std::string>& violation() const override { return violation_; }
   Finding finding(const History& history) const override;  // not_exercised: no number was told
-  std::string anomaly() const override { return first_ ? first_->anomaly : ""; }
+  NamedViolations anomalies() const override { return anomalies_; }
   std::size_t bytes() const override;
   std::string initially() const override { return "any number"; }
 
@@ -66,7 +66,7 @@ class MonotonicCheck final : public ObjectCheck {
     std::string f;
   };
   struct Violation {
-    std::string anomaly, sentence;
+    std::string sentence;
     std::optional<std::string> key;
     OperationPlace culprit;
     std::vector<OperationPlace> others;
@@ -86,6 +86,7 @@ class MonotonicCheck final : public ObjectCheck {
   std::unordered_map<Process, Open> open_;
   std::size_t reported_ = 0, wrong_ = 0;
   std::optional<Violation> first_;
+  NamedViolations anomalies_;
   std::optional<std::string> violation_;  // its sentence
 };
 

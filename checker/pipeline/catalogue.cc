@@ -62,7 +62,8 @@ std::vector<Judge> table() {
        .promise = "linearizable: one process at a time holds the lock, and fencing tokens increase",
        .event_check = [] { return std::make_unique<LockCheck>(); },
        .check_of_run = free_lock_check,
-       .keys_are_independent = true},
+       .keys_are_independent = true,
+       .stops_at_violation = true},
       {.name = "kv-append",
        .operations = "get -> \"ab\", put \"a\", append \"b\"",
        .promise = at_one_moment,
@@ -145,7 +146,8 @@ std::vector<Judge> table() {
        .event_check = [] { return queue_judge(QueuePromise::fifo); },
        .check_of_run = [] { return std::make_unique<QueueCheck>(); },
        .weaker = "total-queue",
-       .keys_are_independent = true},
+       .keys_are_independent = true,
+       .stops_at_violation = true},
       {.name = "total-queue",
        .operations = "enqueue v, dequeue -> v or nil, drain -> [v, ...]",
        .promise =
@@ -160,7 +162,8 @@ std::vector<Judge> table() {
        .operations = "change {k: v} -> revision, watch {from} -> [[revision, k, v, previous], ...]",
        .promise =
            "watchers receive every change exactly once, in order, in whole revisions, with the correct previous value",
-       .event_check = [] { return std::make_unique<WatchCheck>(); }},
+       .event_check = [] { return std::make_unique<WatchCheck>(); },
+       .stops_at_violation = true},
   };
   for (const SessionPromise& promise : session_promises()) {
     all.push_back({.name = promise.name,

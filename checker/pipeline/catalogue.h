@@ -34,6 +34,7 @@ struct Judge {
   ModelFamily family = ModelFamily::other;
   std::optional<Value> empty = {};    // the state of a new object, if the check would otherwise infer one
   bool keys_are_independent = false;  // the check of a run can examine each key alone
+  bool stops_at_violation = false;    // it misses whatever follows the first violation of an object
 
   std::optional<ModelName> first_model() const { return model ? model : stronger; }
   std::string_view name_in_plans() const { return model == ModelName::cas_register ? "linearizable" : name; }

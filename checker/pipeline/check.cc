@@ -205,7 +205,7 @@ CheckResult Check::by_events(HistoryStream& history, const LinearizableOptions& 
   if (late) history.for_all([&](const Event& event) { late->observe(event); });
   const EventCheck& check = late ? *late : *observer_;
   CheckResult result{{.finding = finding_with_witness(check, history)}};
-  result.anomaly = check.anomaly();
+  if (result.finding.verdict >= Verdict::unavailable) result.anomalies = check.anomalies();
   return result;
 }
 

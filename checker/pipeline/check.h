@@ -47,7 +47,7 @@ CheckSpec run_check(const std::string& name, const std::vector<std::string>& ses
                     const std::string& isolation = {});
 
 struct CheckResult : LinearizableResult {
-  std::string anomaly{};                   // see EventCheck
+  NamedViolations anomalies{};             // see EventCheck
   std::optional<std::string> initially{};  // see ObjectCheck
   std::set<std::string> failing_keys{};    // only from a model
   std::exception_ptr failure{};            // what the check threw; its finding is then `unknown`

@@ -64,8 +64,12 @@ std::vector<Finding> findings_of_other_keys(const CheckSpec& spec, const CheckRe
   });
   for (std::size_t at = full_witnesses; at < findings.size() && findings[at].witness; ++at) {
     Witness& witness = *findings[at].witness;
-    witness = {
-        .key = witness.key, .call = witness.call, .completion = witness.completion, .explanation = witness.explanation};
+    witness = {.key = witness.key,
+               .call = witness.call,
+               .completion = witness.completion,
+               .explanation = witness.explanation,
+               .anomaly = witness.anomaly,
+               .account = witness.account};
   }
   return findings;
 }

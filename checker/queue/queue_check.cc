@@ -266,9 +266,13 @@ Finding QueueCheck::finding(const History& history) const {
   return state_->judged(history);
 }
 
-std::string QueueCheck::anomaly() const {
+NamedViolations QueueCheck::anomalies() const {
   const std::vector<FaultyQueue> all = state_->faults();
-  return all.empty() ? "" : checker::anomaly(State::first_of(all).fault);
+  NamedViolations found;
+  if (!all.empty()) found.push_back({anomaly(State::first_of(all).fault)});
+  for (const FaultyQueue& one : all)
+    add_if_new(found, {anomaly(one.fault), sentence(one.fault, one.queue.record, one.key)});
+  return found;
 }
 
 std::size_t QueueCheck::bytes() const {

@@ -41,7 +41,7 @@ class QueueCheck final : public ObjectCheck {
   const std::optional<std::string>& violation() const override;
 
   Finding finding(const History& history) const override;
-  std::string anomaly() const override;
+  NamedViolations anomalies() const override;
   std::size_t bytes() const override;
   std::string initially() const override { return "empty"; }
 

@@ -115,10 +115,12 @@ class SetCheck final : public ObjectCheck {
     return finding;
   }
 
-  std::string anomaly() const override {
+  NamedViolations anomalies() const override {
     constexpr const char* words[] = {"lost", "stale", "phantom", "duplicate"};
-    const std::vector<SetViolation> all = violations();
-    return all.empty() ? "" : words[static_cast<std::size_t>(all.front().kind)];
+    NamedViolations found;
+    for (const SetViolation& one : violations())
+      add_if_new(found, {words[static_cast<std::size_t>(one.kind)], sentence(one)});
+    return found;
   }
 
  private:

@@ -111,7 +111,10 @@ Witness witness_of(const SetViolation& violation, const SetElements& elements, c
           ? phantom_story(violation, elements, history)
           : fmt::format("{} contains the duplicate", named_with_events(history, violation.culprit));
   std::string why = sentence_case(sentence(violation)) + ". " + sentence_case(story) + ".";
-  return witness_of(history, violation.key, violation.culprit, std::move(operations), std::move(why));
+  Witness witness = witness_of(history, violation.key, violation.culprit, std::move(operations), std::move(why));
+  if (violation.kind == SetViolation::Kind::stale) witness.anomaly = WitnessAnomaly::stale_read;
+  if (violation.kind == SetViolation::Kind::lost) witness.anomaly = WitnessAnomaly::lost_write;
+  return witness;
 }
 
 }  // namespace ordeal::checker

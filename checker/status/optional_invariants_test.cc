@@ -5,6 +5,8 @@
 #include "checker/status/status_check.h"
 #include "checker/testing/cluster_events.h"
 
+#include "checker/testing/first_anomaly.h"
+
 namespace ordeal::checker {
 namespace {
 
@@ -18,7 +20,7 @@ void expect_status_anomalies(const std::vector<InvariantCase>& cases) {
   for (const InvariantCase& row : cases) {
     StatusCheck check;
     for (const Event& event : row.events) check.observe(event);
-    EXPECT_EQ(check.anomaly(), row.anomaly) << row.about;
+    EXPECT_EQ(first_anomaly(check), row.anomaly) << row.about;
   }
 }
 

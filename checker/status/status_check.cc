@@ -116,12 +116,15 @@ struct StatusCheck::State {
   std::map<std::string, std::int64_t> replicas;            // by node, if the statuses are those of one of its groups
   OptionalInvariants optional_invariants;
   std::vector<Violation> violations;
+  NamedViolations anomalies;
   std::uint64_t violated = 0;
   std::uint64_t answers = 0;
   std::optional<std::string> first;
 
   void complain(Violation violation) {
     ++violated;
+    const auto [from, to] = std::minmax(violation.before.time, violation.now.time);
+    add_if_new(anomalies, {violation.anomaly, violation.sentence, Interval{from, to}});
     if (!first) first = violation.sentence;
     if (violations.size() < most_violations) violations.push_back(std::move(violation));
   }
@@ -366,8 +369,8 @@ const std::optional<std::string>& StatusCheck::violation() const {
   return state_->first;
 }
 
-std::string StatusCheck::anomaly() const {
-  return state_->violations.empty() ? "" : state_->violations.front().anomaly;
+NamedViolations StatusCheck::anomalies() const {
+  return state_->anomalies;
 }
 
 std::optional<StatusConflict> StatusCheck::conflict() const {

@@ -90,7 +90,7 @@ class StatusCheck final : public EventCheck {
   void observe(const Event& event) override;  // ignores the clients' events
   const std::optional<std::string>& violation() const override;
   Finding finding(const History& history) const override;  // not_exercised: there was no answer at all
-  std::string anomaly() const override;
+  NamedViolations anomalies() const override;
   std::optional<StatusConflict> conflict() const;  // the first one, unless it breaks an optional invariant
 
  private:

@@ -9,6 +9,8 @@
 #include "checker/testing/cluster_events.h"
 #include "checker/testing/judged.h"
 
+#include "checker/testing/first_anomaly.h"
+
 namespace ordeal::checker {
 namespace {
 
@@ -136,7 +138,7 @@ TEST(StatusCheck, AFollowerWithAnEntryOfThePresentTermHasNoneThatItsLeaderLacks)
       for (int left = std::string_view(log.node) == "n2" ? repeats : 1; left > 0; --left)
         check.observe(of_nemesis(1, status_observation, status));
     }
-    EXPECT_EQ(check.anomaly(), is_wrong ? "stale entries" : "") << about;
+    EXPECT_EQ(first_anomaly(check), is_wrong ? "stale entries" : "") << about;
   }
 }
 
@@ -160,7 +162,7 @@ TEST(StatusCheck, AFollowersCommitIndexMayFallUnlessItLosesCommittedEntries) {
       fields.insert(fields.end(), {{"node", "n1"}, {"role", F}, {"term", 2}, {"commit", commit}});
       check.observe(of_nemesis(1, status_observation, fields));
     }
-    EXPECT_EQ(check.anomaly(), is_wrong ? "commit index fell" : "") << about;
+    EXPECT_EQ(first_anomaly(check), is_wrong ? "commit index fell" : "") << about;
   }
 }
 

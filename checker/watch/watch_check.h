@@ -40,7 +40,9 @@ class WatchCheck final : public ObjectCheck {
   void observe(const Event& event) override;
   const std::optional<std::string>& violation() const override { return violation_; }
   Finding finding(const History& history) const override;
-  std::string anomaly() const override { return order_->violation() ? order_->violation()->anomaly : ""; }
+  NamedViolations anomalies() const override {
+    return order_->violation() ? NamedViolations{{order_->violation()->anomaly}} : NamedViolations();
+  }
   std::size_t bytes() const override { return order_->bytes() + vocabulary_.bytes(); }
   std::string initially() const override;
 

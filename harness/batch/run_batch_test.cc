@@ -163,6 +163,7 @@ TEST_F(RunBatch, ATrialCountsOnlyTheFailureInQuestion) {
     failure.fingerprint = std::string(check) + "/lost/nodes";
     root_.write(check, to_json(failure));
   }
+  complete_stored(failure);
   const std::vector<std::string> scripts{"end linearizable", "end valid", "end set", "exit 255", "end linearizable"};
   const auto vary = [&](const harness::Test&, std::uint64_t number) { return run(scripts.at(number - 1)).test; };
   const TrialOptions options{.batch = options_, .directory = root_.path() / "trial", .times = 5, .vary = vary};

@@ -1,7 +1,5 @@
 #include "harness/batch/trial.h"
 
-#include "harness/verdict/diagnosis/symptom.h"
-
 namespace ordeal::harness {
 namespace {
 

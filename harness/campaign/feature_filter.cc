@@ -36,13 +36,13 @@ bool has_feature(const RunFeatures& run, const std::string& name) {
 
 }  // namespace
 
-void FeatureFilter::observe_verdict(const RunFeatures& run, const std::string& fingerprint) {
+void FeatureFilter::observe_verdict(const RunFeatures& run, const std::string& failure) {
   if (run.empty()) return;
   for (const RunFeature& feature : run) {
     proven_.insert(feature.name);
     misses_.erase(feature.name);
   }
-  samples_.push_back({run, fingerprint.substr(0, fingerprint.rfind('/'))});
+  samples_.push_back({run, failure});
   if (samples_.size() > window) samples_.pop_front();
   causes_.reset();
 }

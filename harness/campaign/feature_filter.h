@@ -44,7 +44,7 @@ class FeatureFilter {
  public:
   static constexpr std::size_t window = 500;  // causes are inferred from this many recent conclusive runs
 
-  void observe_verdict(const RunFeatures& run, const std::string& fingerprint);  // empty: the run passed
+  void observe_verdict(const RunFeatures& run, const std::string& failure);  // without its fault; empty: the run passed
   void observe_no_verdict(const RunFeatures& run);
 
   // Why the run should not be executed; nullopt: it should. `chance` is a random number from 0 to 1, which admits at

@@ -8,7 +8,7 @@ namespace {
 const RunFeatures three_nodes{{"3 nodes"}, {"register"}}, five_nodes{{"5 nodes"}, {"set"}};
 
 void observe_runs(FeatureFilter& filter, const RunFeatures& run, int failed, int passed) {
-  for (int i = 0; i < failed; ++i) filter.observe_verdict(run, i % 2 == 0 ? "exits/abort/disks" : "exits/abort/nodes");
+  for (int i = 0; i < failed; ++i) filter.observe_verdict(run, "exits/abort");
   for (int i = 0; i < passed; ++i) filter.observe_verdict(run, "");
 }
 

@@ -24,7 +24,6 @@
 #include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/pace.h"
 #include "harness/text/quantities.h"
-#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -86,7 +85,7 @@ void leave_out_unavailable(Campaign& campaign, const std::function<void(const st
 // The target never served, or it failed after a system call that the simulator lacks.
 bool may_be_due_to_simulator(const RunOutcome& failure) {
   if (commands_finding(*failure.results) != nullptr) return failure.log.find(refusal_mark) != std::string::npos;
-  return anomaly_of_symptom(symptom_of(*failure.results)) != inconsistency_anomaly &&
+  return first_failure(*failure.results).kind != FailureKind::inconsistency &&
          (all_operations(*failure.results).ok == 0 || failure.log.find(refusal_mark) != std::string::npos);
 }
 

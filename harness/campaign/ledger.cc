@@ -7,7 +7,6 @@
 #include "harness/record/directory/compact_directory.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/run/run_life.h"
-#include "harness/verdict/diagnosis/symptom.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -40,8 +39,7 @@ RunRow Ledger::add(RunRow run, const RunOutcome& outcome, const Behaviors& behav
 
 void Ledger::add(const AuxiliaryRun& run) {
   const auto was_seen = [&](const RunFailure& failure) { return seen_.contains({run.build, failure.fingerprint}); };
-  if (run.outcome.status != RunStatus::failed || std::ranges::all_of(failures_in(*run.outcome.results), was_seen))
-    return;
+  if (run.outcome.status != RunStatus::failed || std::ranges::all_of(run.outcome.results->failures, was_seen)) return;
   const RunRow row{.number = next_auxiliary_,
                    .plan = run.purpose,
                    .build = run.build,

@@ -131,6 +131,7 @@ class LocalCampaign {
         results.fingerprint = failure.result.fingerprint;
         results.failures = failure.result.failures;
         results.verdict = static_cast<checker::Verdict>(failure.result.verdict);
+        complete_stored(results);
         ledger_.add({"earlier sweep",
                      campaign_.builds[build].name,
                      is_kept ? directory.path() : "",

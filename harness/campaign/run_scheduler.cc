@@ -26,7 +26,8 @@ RunScheduler::RunScheduler(const Campaign& campaign, SchedulerOptions options, c
     if (run && done_.contains(row.number) && shares_.includes(done_.at(row.number).plan)) run = done_.at(row.number);
     if (!run || is_sweep(*run) || !is_conclusive(row.outcome) || campaign.plans[run->plan].name != row.plan) continue;
     seeds_.filter(run->build)
-        .observe_verdict(seeds_.with_seed({{*run}}, row.seed).front().profile.features, row.fingerprint);
+        .observe_verdict(seeds_.with_seed({{*run}}, row.seed).front().profile.features,
+                         row.failures.empty() ? "" : row.failures.front().without_fault());
   }
 }
 
@@ -161,8 +162,8 @@ RunProfile RunScheduler::finish(std::uint64_t number, const RunOutcome& outcome)
   }
   if (is_sweep(run)) return profile;
   if (is_conclusive(outcome.status)) {
-    seeds_.filter(run.build).observe_verdict(profile.features,
-                                             options_.avoids_failures ? outcome.results->fingerprint : "");
+    seeds_.filter(run.build).observe_verdict(
+        profile.features, options_.avoids_failures ? first_failure(*outcome.results).without_fault() : "");
   } else if (!outcome.saw_overload()) {  // otherwise the machine may be the cause
     seeds_.filter(run.build).observe_no_verdict(profile.features);
   }

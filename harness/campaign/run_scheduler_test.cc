@@ -53,6 +53,7 @@ class ModelCampaign : public testing::Test {
     Results results;
     results.fingerprint = fingerprint;
     results.verdict = fingerprint.empty() ? checker::Verdict::valid : checker::Verdict::invalid;
+    complete_stored(results);
     results.ended = length;
     return classify_run(results);
   }
@@ -68,7 +69,8 @@ class ModelCampaign : public testing::Test {
       rows.push_back({.number = run.number,
                       .seed = run.seed,
                       .outcome = outcome.status,
-                      .fingerprint = outcome.results->fingerprint});
+                      .fingerprint = outcome.results->fingerprint,
+                      .failures = outcome.results->failures});
     }
     return rows;
   }

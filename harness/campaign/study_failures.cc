@@ -13,7 +13,6 @@
 #include "harness/study/explain/explain_run.h"
 #include "harness/study/shrink/shrink_run.h"
 #include "harness/text/quantities.h"
-#include "harness/verdict/diagnosis/symptom.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -48,9 +47,7 @@ void confirm_failure(const Campaign& campaign, RunRow run, const RunDirectory& f
 void replay_failure(const Campaign& campaign, const RunRow& run, const RunDirectory& folder,
                     std::optional<Clock::time_point> end, CampaignIndex& index, Ledger& ledger) {
   const auto add_other_failure = [&](const RunSpec& replay, const RunOutcome& outcome) {
-    const auto is_other = [&](const RunFailure& one) {
-      return anomaly_of_symptom(one.symptom) != anomaly_of_symptom(run.symptom);
-    };
+    const auto is_other = [&](const RunFailure& one) { return one.family() != run.failures.front().family(); };
     if (outcome.results && std::ranges::any_of(outcome.results->failures, is_other))
       ledger.add({"replay", run.build, replay.directory, outcome});
   };

@@ -25,7 +25,8 @@ harness_library(record
     logs/crash_lines.cc logs/crash_signature.cc logs/log_alarms.cc logs/log_excerpt.cc logs/log_limit.cc logs/log_tail.cc logs/log_template.cc
     logs/log_time.cc logs/repeated_line.cc logs/sanitizer_reports.cc logs/sdk_assertions.cc logs/timed_log.cc
     redaction/credentials.cc redaction/printable.cc redaction/secrets.cc
-    results/accesses.cc results/rate.cc results/results.cc results/results_json.cc results/stored_json.cc
+    results/accesses.cc results/rate.cc results/results.cc results/results_json.cc results/run_failure.cc
+    results/stored_json.cc
     results/progress_history.cc results/role_history.cc results/run_samples.cc results/witness_json.cc results/witness_text.cc
   BUSY
     events/exchange_log.cc events/recorder.cc

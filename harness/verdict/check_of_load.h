@@ -48,6 +48,7 @@ class CheckOfLoad final : public checker::EventCheck {
   explicit CheckOfLoad(auto options) : load_(std::move(options)) {}
   void observe(const checker::Event& event) override { load_.observe(event); }
   checker::Finding finding(const checker::History&) const override { return load_.judged().finding(); }
+  checker::NamedViolations anomalies() const override { return load_.judged().anomalies(); }
 
  private:
   OfLoad<Check> load_;

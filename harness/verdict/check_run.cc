@@ -13,29 +13,30 @@
 #include "checker/coverage/coverage.h"
 #include "checker/formats/derived/derived_stream.h"
 #include "checker/groups/group_status.h"
+#include "checker/pipeline/catalogue.h"
 #include "checker/pipeline/check_kind.h"
 #include "checker/pipeline/other_keys.h"
 #include "harness/record/directory/test_files.h"
-#include "harness/record/events/failure_window.h"
 #include "harness/record/history/history_source.h"
 #include "harness/record/logs/crash_lines.h"
 #include "harness/record/logs/repeated_line.h"
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/verdict/check_of_load.h"
+#include "harness/verdict/describe_decision.h"
 #include "harness/verdict/diagnosis/failing_group.h"
 #include "harness/verdict/diagnosis/failure_title.h"
-#include "harness/verdict/diagnosis/failures.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
 #include "harness/verdict/driver_history.h"
+#include "harness/verdict/excuses.h"
 #include "harness/verdict/exercise_check.h"
 #include "harness/verdict/failure_evidence.h"
 #include "harness/verdict/growth_check.h"
 #include "harness/verdict/log_finding.h"
-#include "harness/verdict/lost_writes.h"
 #include "harness/verdict/obligations.h"
 #include "harness/verdict/outside_files.h"
 #include "harness/verdict/raft_finding.h"
-#include "harness/verdict/reconcile_findings.h"
+#include "harness/verdict/register_anomalies.h"
 #include "harness/verdict/resources/machine.h"
 #include "harness/verdict/run_checks.h"
 #include "harness/verdict/run_coverage.h"
@@ -89,7 +90,7 @@ void tell_stages(const RunStages& stages, const HistoryDigest& digest, Results& 
   results.overloaded = std::chrono::seconds(stages.overload_under_load.seconds);
 }
 
-// Reads the history once for all checks, and then collects their findings in the order of the report.
+// Reads the history once for all checks, collects their evidence in the order of the report, and has it decided.
 class FinalCheck {
  public:
   // With a `cutoff`, it checks the run as if the harness had been killed at that time.
@@ -105,22 +106,19 @@ class FinalCheck {
   }
 
   CheckedRun run() && {
-    collect_findings();
+    collect_evidence();
+    compare_with_online_check();
+    if (const auto reports = input_.target.checks_sanitizers ? read_sanitizer_reports(input_.folder.path())
+                                                             : std::vector<SanitizerReport>();
+        !reports.empty())
+      add(Finding{check_name(CheckKind::sanitizers)}, sanitizer_violations(reports));
+    std::vector<Excuse> excuses = excuses_of(plan_, input_.target, stages_);
+    add_violations_before(excuses);
+    excuses.insert(excuses.end(), declared_exits_.excuses().begin(), declared_exits_.excuses().end());
+    const Decision decision = decide(evidence_.violations, excuses, evidence_.obligations);
     Results& results = out_.results;
-    compare_with_online_check();  // before permit_data_loss() withdraws violations that both checks found
-    const std::vector<Finding> without_excuses = results.findings;
-    permit_data_loss(stages_, results.findings);
-    for (const std::chrono::nanoseconds time : stages_.excuses_began) keep_failures_before(time, without_excuses);
-    if (input_.target.checks_sanitizers)
-      violations_[check_name(CheckKind::sanitizers)] =
-          add_sanitizer_finding(read_sanitizer_reports(input_.folder.path()), results);
-    reconcile_findings(stages_, out_.history.faults(), results.findings);
-    for (const Finding& finding : results.findings) results.verdict = checker::worse(results.verdict, finding.verdict);
-    if (results.verdict != Verdict::invalid) {
-      results.other_keys.clear();
-      results.broken_rule.reset();
-    }
-    add_failures(results, violations_, out_.history.faults(), stages_, read_known_patterns(input_.folder));
+    describe_decision(decision, evidence_, out_.history.faults(), read_known_patterns(input_.folder), results);
+    apply(decision);
     name_failing_groups(results, out_.history);
     add_failure_title(results, out_.history, stages_);
     if (results.outage) results.outage->logged = repeated_log_lines(input_.folder.path(), *results.outage, timing_);
@@ -129,7 +127,7 @@ class FinalCheck {
   }
 
  private:
-  void collect_findings() {
+  void collect_evidence() {
     events_.for_all([this](const Event& event) { observe(event); });
     out_.warnings = events_.warnings();
     Results& results = out_.results;
@@ -166,27 +164,96 @@ class FinalCheck {
     }
   }
 
-  // A fault excuses only what follows it. Later operations may explain what looks like a violation in a prefix, so the
-  // whole run must fail the same check. The checks of the nodes' output are exempt, since they skip damaged nodes.
-  void keep_failures_before(std::chrono::nanoseconds time, const std::vector<Finding>& without_excuses) {
-    std::optional<FinalCheck> earlier;
-    for (std::size_t i = 0; i < without_excuses.size(); ++i) {
-      Finding& finding = out_.results.findings[i];
-      const CheckKind kind = checker::check_kind(finding.check);
-      const bool skips_damaged = kind == CheckKind::raft || kind == CheckKind::assertions ||
-                                 (kind == CheckKind::log_alarms && !finding.details.empty());
-      if (finding.verdict >= Verdict::unavailable ||
-          (!skips_damaged && without_excuses[i].verdict < Verdict::unavailable))
-        continue;
-      if (!earlier) earlier.emplace(input_, time).collect_findings();
-      const Results& before = earlier->out_.results;
-      const auto proven = std::ranges::find(before.findings, finding.check, &Finding::check);
-      if (proven == before.findings.end() || proven->verdict < Verdict::unavailable) continue;
-      finding = *proven;
-      violations_[finding.check] = earlier->violations_[finding.check];
-      if (stages_.loss_permitted) out_.results.other_keys = before.other_keys;
-      if (stages_.loss_permitted || kind == CheckKind::raft) out_.results.broken_rule = before.broken_rule;
+  // Most checks cannot tell when their violation was proven, so the record up to the start of an excuse is checked
+  // again. Later operations may explain what looks like a violation in a prefix, so the whole run must fail the same
+  // check. The check of Raft events is exempt, since it relaxes its rules for a damaged node.
+  void add_violations_before(const std::vector<Excuse>& excuses) {
+    std::vector<Violation>& violations = evidence_.violations;
+    std::map<std::chrono::nanoseconds, std::set<CheckKind>> repeated;  // by the cutoff
+    for (const Violation& violation : violations) {
+      const Excuse* excuse = find_excuse(violation, excuses);
+      if (excuse != nullptr && excuse->covers_safety) repeated[excuse->interval.from].insert(violation.kind());
     }
+    const auto stands = [&](const Violation& one) { return find_excuse(one, excuses) == nullptr; };
+    for (const auto& [node, since] : stages_.damaged) {
+      if (input_.target.raft_events) repeated[since].insert(CheckKind::raft);
+    }
+    for (const auto& [cutoff, kinds] : repeated) {
+      FinalCheck earlier(input_, cutoff);
+      earlier.collect_evidence();
+      const std::vector<Violation> before = violations;
+      for (Violation& found : earlier.evidence_.violations) {
+        found.interval.to = std::min(found.interval.to, cutoff - std::chrono::nanoseconds(1));
+        const auto is_same = [&](const Violation& one) {
+          return std::tie(one.check, one.anomaly, one.node) == std::tie(found.check, found.anomaly, found.node) &&
+                 stands(one);
+        };
+        const bool has_failed =
+            std::ranges::count(before, found.check, &Violation::check) > 0 || found.kind() == CheckKind::raft;
+        if (!kinds.contains(found.kind()) || !has_failed || !stands(found) || std::ranges::any_of(before, is_same))
+          continue;
+        const auto leads = [&](const Violation& one) { return one.check == found.check && stands(one); };
+        if (std::ranges::none_of(violations, leads)) {
+          if (found.kind() == CheckKind::raft) out_.results.broken_rule = earlier.out_.results.broken_rule;
+          if (found.kind() == CheckKind::operations) out_.results.other_keys = earlier.out_.results.other_keys;
+        }
+        violations.push_back(found);
+      }
+    }
+    std::ranges::stable_sort(violations, {}, [&](const Violation& one) {
+      return std::ranges::find(evidence_.obligations, one.check, &Finding::check);
+    });
+  }
+
+  // Makes the other parts of the results agree with the decision.
+  void apply(const Decision& decision) {
+    Results& results = out_.results;
+    std::set<CheckKind> invalid;
+    for (const Decision::Failure& failure : decision.failures) {
+      for (const Violation* one : failure.members) {
+        if (one->verdict == Verdict::invalid) invalid.insert(one->kind());
+        for (NodeExit& exit : results.exits)
+          exit.expected &= one->kind() != CheckKind::exits || one->node != exit.node || one->time != exit.time;
+      }
+    }
+    if (!invalid.contains(CheckKind::operations)) results.other_keys.clear();
+    if (!invalid.contains(CheckKind::raft)) results.broken_rule.reset();
+    for (Finding& finding : results.findings) {
+      if (checker::check_kind(finding.check) == CheckKind::read_back && finding.verdict == Verdict::valid &&
+          !finding.skipped && invalid.contains(CheckKind::operations))
+        finding.not_checked.emplace_back("the values that were read are part of the history, which failed its check");
+    }
+    if (decision.failures.empty()) return;
+    results.tested_nothing = has_tested_nothing();
+    results.unverified = why_unverified(invalid);
+  }
+
+  bool has_tested_nothing() const {
+    const std::optional<DriverEvidence>& drivers = stages_.drivers;
+    if (input_.target.test)
+      return commands_.drivers().empty() || (drivers && drivers->saw_packets && drivers->first_traffic.count() == 0);
+    return exercise_.has_only_failed_writes() || all_operations(out_.results).ok == 0;
+  }
+
+  // A known failure does not make up for a test that did not work. `invalid` are the checks with safety violations.
+  std::string why_unverified(const std::set<CheckKind>& invalid) const {
+    const bool is_directed = stages_.intent_or_default().checks_steps && stages_.intent_or_default().is_directed;
+    if (out_.results.tested_nothing) return "the run failed before any write had succeeded";
+    const auto has_recovered = [](const NodeRecovery& one) { return one.after || !one.excused.empty(); };
+    if (!is_directed && !stages_.recoveries.empty() && std::ranges::none_of(stages_.recoveries, has_recovered))
+      return "no node served after healing, so nothing was read back";
+    for (const RunFailure& failure : out_.results.failures) {
+      const checker::Judge* judge = checker::judge_of_check(failure.check);
+      if (!is_directed && judge != nullptr && judge->stops_at_violation)
+        return fmt::format("the {} check cannot continue after a violation", failure.check);
+    }
+    const std::vector<Finding>& findings = out_.results.findings;
+    const bool has_ended_test = invalid.contains(CheckKind::steps) || invalid.contains(CheckKind::commands) ||
+                                std::ranges::count(findings, Verdict::unavailable, &Finding::verdict) > 0;
+    const auto undecided = std::ranges::find_if(findings, [](const Finding& one) {
+      return one.verdict == Verdict::not_exercised || one.verdict == Verdict::unknown;
+    });
+    return has_ended_test || undecided == findings.end() ? "" : undecided->check + ": " + undecided->summary;
   }
 
   bool is_enabled(CheckKind kind) const { return std::ranges::count(plan_.checks, kind, checker::check_kind) > 0; }
@@ -206,6 +273,7 @@ class FinalCheck {
     if (event.process != checker::nemesis_process) return;
     has_group_status_ |= event.f == checker::group_status_observation;
     growth_.observe(event);
+    declared_exits_.observe(event);
     commands_.observe(event);
     count_failpoint_hits(event, failpoint_hits_);
     outside_files_.observe(event);
@@ -215,17 +283,39 @@ class FinalCheck {
     if (name == stage::load_ended) out_.history.load_ended(event.time);
   }
 
-  void add(std::optional<Finding> finding, const std::string& anomaly = "") {
+  // `finding` holds if none of the violations stands.
+  void add(std::optional<Finding> finding, std::vector<Violation> violations) {
     if (!finding) return;
-    if (finding->verdict >= Verdict::unavailable)
-      violations_.try_emplace(finding->check, 1, violation_in(*finding, anomaly));
-    out_.results.findings.push_back(std::move(*finding));
+    evidence_.obligations.push_back(finding->verdict < Verdict::unavailable ? std::move(*finding)
+                                                                            : Finding{finding->check});
+    std::ranges::move(violations, std::back_inserter(evidence_.violations));
   }
 
-  void add_result(const checker::CheckResult& result) {
+  // A failed `finding` describes the first of `anomalies`, or the only violation of its check.
+  std::vector<Violation> violations_in(const Finding& finding, const checker::NamedViolations& anomalies = {}) const {
+    if (finding.verdict < Verdict::unavailable) return {};
+    std::vector<Violation> violations{violation_in(finding, anomalies.empty() ? "" : anomalies.front().anomaly)};
+    // Without a witness, a fingerprint has the time at which the online check stopped, or else the end of the load.
+    const bool has_own_time = finding.witness || (stages_.seen_online && stages_.seen_online->check == finding.check);
+    for (const checker::NamedViolation& one : anomalies) {
+      if (&one == &anomalies.front()) {
+        violations.front().interval = one.interval.value_or(checker::Interval());
+      } else {
+        violations.push_back(further_violation(finding, one));
+        if (!has_own_time) violations.back().time.reset();
+      }
+    }
+    return violations;
+  }
+
+  void add(const std::optional<Finding>& finding) {
+    add(finding, finding ? violations_in(*finding) : std::vector<Violation>());
+  }
+
+  void add_result(const checker::CheckResult& result, std::optional<std::vector<Violation>> violations = std::nullopt) {
     const Finding& finding = result.finding;
     if (result.failure) out_.internal_errors.push_back(fmt::format("{}: {}", finding.check, finding.summary));
-    add(finding, result.anomaly);
+    add(finding, violations ? std::move(*violations) : violations_in(finding, result.anomalies));
   }
 
   checker::LinearizableOptions options_from_now(std::chrono::nanoseconds time_limit) const {
@@ -250,34 +340,29 @@ class FinalCheck {
 
     // Many clients cannot recognize an impossible reply, so the absence of one is not worth a line.
     if (kind == CheckKind::replies && finding.verdict == Verdict::valid) return;
-    add_result(result);
+    if (kind == CheckKind::availability && finding.verdict == Verdict::valid) limit_availability(finding);
     const bool names_key = finding.verdict == Verdict::invalid && finding.witness && finding.witness->key;
-    if (!names_key || !check.spec().keys_are_independent || std::exchange(has_other_keys_, true)) return;
-    out_.results.other_keys =
+    if (!names_key || !check.spec().keys_are_independent) return add_result(result);
+    std::vector<Finding> others =
         findings_of_other_keys(check.spec(), result, events_, options_from_now(std::chrono::seconds(5)));
-    for (const Finding& other : out_.results.other_keys) {
-      if (result.anomaly.empty() && other.witness) violations_[finding.check].push_back(violation_in(other));
+    std::optional<std::vector<Violation>> of_registers;
+    if (check.spec().model == checker::ModelName::cas_register) {
+      const std::optional<Finding> read_back =
+          stages_.read_back ? std::optional(check_read_back(plan_, input_.target, stages_)) : std::nullopt;
+      result.failing_keys.insert(*finding.witness->key);
+      of_registers = register_violations(finding, others, events_, result.failing_keys, out_.history.faults(),
+                                         read_back && read_back->verdict == Verdict::invalid);
     }
-    if (finding.check == "linearizable" && promised_in(plan_, input_.target).registers.empty()) name_lost_writes();
+    add_result(result, std::move(of_registers));
+    if (out_.results.other_keys.empty()) out_.results.other_keys = std::move(others);  // the reports show one check's
   }
 
-  // Of the last finding.
-  void name_lost_writes() {
-    Finding& finding = out_.results.findings.back();
-    std::vector<Violation>& violations = violations_[finding.check];
-    std::set<std::string> keys;
-    for (const Violation& one : violations) keys.insert(one.finding.witness->key.value_or(""));
-    const LostWrites lost = lost_writes_in(events_, keys, out_.history.faults());
-    if (lost.sentence.empty()) return;
-    if (violations.front().anomaly == stale_read_anomaly && lost.reads.contains(finding.witness->completion.index)) {
-      call_it_lost_write(finding);
-      for (Violation& one : violations) call_it_lost_write(one);
-    } else {
-      finding.details.push_back("lost write: " + lost.sentence);
-      violations.push_back({{finding.check, Verdict::invalid, finding.details.back()},
-                            lost_write_anomaly,
-                            lost_write_anomaly,
-                            lost.time});
+  // The availability check sees only the history, in which the probes of a step do not appear.
+  void limit_availability(Finding& finding) const {
+    if (std::ranges::count(stages_.steps, Verdict::unavailable, &ExecutedStep::verdict) > 0) {
+      finding = checker::skipped_finding(finding.check, "the step that found the outage has measured it");
+    } else if (stages_.intent && !stages_.intent->has_load && !finding.skipped) {
+      finding.summary = "no write of a step waited beyond the limit; there was no load between the steps";
     }
   }
 
@@ -287,8 +372,7 @@ class FinalCheck {
       std::erase_if(assertions.failures, [&](const FailedSdkAssertion& failure) {
         return !stages_.failed_assertions.contains(failure.place);
       });
-    violations_[check_name(CheckKind::assertions)] = failed_sdk_assertions(assertions, stages_.damaged);
-    if (const auto result = check_sdk_assertions(assertions, stages_.damaged)) add_result(*result);
+    add(check_sdk_assertions(assertions), failed_sdk_assertions(assertions));
     add_sdk_coverage(assertions, out_.results.coverage);
     if (input_.target.test && !stages_.setup_crashed) check_commands(assertions.checks);
   }
@@ -296,26 +380,31 @@ class FinalCheck {
   void check_commands(std::uint64_t sdk_checks) {
     const TestSpec& test = *input_.target.test;
     const RunIntent intent = stages_.intent_or_default();
-    violations_[check_name(CheckKind::commands)] = commands_.violations(test);
-    add_result(commands_.result(
-        {.test = test,
-         .faults = out_.history.faults(),
-         // A failure that needs no fault shrinks to a scenario without any, which must pass after the fix.
-         .needs_fault = !intent.checks_steps || !intent.fault_kinds.empty(),
-         .sdk_checks = sdk_checks,
-         .last_success = last_success_,
-         .was_cut_short = stages_.failed_early || !stages_.ended}));
+    out_.results.undecided_commands = commands_.undecided(test);
+    add(commands_.finding(
+            {.test = test,
+             .faults = out_.history.faults(),
+             // A failure that needs no fault shrinks to a scenario without any, which must pass after the fix.
+             .needs_fault = !intent.checks_steps || !intent.fault_kinds.empty(),
+             .sdk_checks = sdk_checks,
+             .last_success = last_success_,
+             .was_cut_short = stages_.failed_early || !stages_.ended}),
+        commands_.violations(test));
     commands_.add_coverage(out_.results.coverage);
   }
 
   void check_raft() {
     if (!input_.target.raft_events) return;
-    Results& results = out_.results;
-    RaftFinding raft = check_raft_events(input_.folder.path(), *input_.target.raft_events, stages_.damaged, timing_,
+    nemesis::Nodes damaged;
+    for (const auto& [node, since] : stages_.damaged) damaged.insert(node);
+    RaftFinding raft = check_raft_events(input_.folder.path(), *input_.target.raft_events, damaged, timing_,
                                          input_.target.roles, options_from_now(plan_.check_time_limit));
-    if (raft.broken_rule) violations_[raft.finding.check] = {violation_in(raft.finding, raft.broken_rule->rule)};
-    results.findings.insert(raft.broken_rule ? results.findings.begin() : results.findings.end(), raft.finding);
-    results.broken_rule = std::move(raft.broken_rule);
+    std::vector<Violation> violations = violations_in(raft.finding, raft.anomalies);
+    for (Violation& one : violations) one.time = raft.broken_rule->time;
+    add(raft.finding, std::move(violations));
+    if (raft.broken_rule)
+      std::ranges::rotate(evidence_.obligations, evidence_.obligations.end() - 1);  // it is nearest to the cause
+    out_.results.broken_rule = std::move(raft.broken_rule);
   }
 
   void evaluate(const Obligation& obligation) {
@@ -333,7 +422,8 @@ class FinalCheck {
       case CheckKind::steps: {
         std::string failed;  // the last counts, since it ended the scenario
         for (const ExecutedStep& step : stages_.steps) failed = step.result == StepResult::failed ? step.text : failed;
-        return add(check_steps(plan_, stages_), failed);
+        const Finding finding = check_steps(stages_);
+        return add(finding, violations_in(finding, {{failed}}));
       }
       case CheckKind::operations:
       case CheckKind::status:
@@ -345,28 +435,30 @@ class FinalCheck {
       case CheckKind::liveness:
         return add(input_.target.test ? check_readiness(plan_, stages_) : check_liveness(plan_, stages_));
       case CheckKind::availability:
-        conclude(availability_);
-        for (Violation& outage : violations_[name]) outage.moments = moments_of_finding(outage.finding, out_.history);
-        return;
-      case CheckKind::log_alarms:
-        return add_result(checker::guarded_result(name, [&] {
-          std::vector<std::string> signatures;
-          const Finding finding = check_logs(input_.target, input_.folder, stages_.damaged, timing_, signatures);
-          if (finding.verdict == Verdict::invalid) violations_[name] = alarms_in(finding, signatures);
-          return checker::CheckResult{{finding}};
-        }));
+        return conclude(availability_);
+      case CheckKind::log_alarms: {
+        std::vector<Violation> alarms;
+        const checker::CheckResult result = checker::guarded_result(
+            name, [&] { return checker::CheckResult{{check_logs(input_.target, input_.folder, timing_, alarms)}}; });
+        return add_result(result, std::move(alarms));
+      }
       case CheckKind::exits:
-        violations_[name] = crashes_among(out_.results.exits, stages_.exits, out_.history.roles());
-        return add(check_exits(out_.results.exits));
+        return add(Finding{name, Verdict::valid, "no node exited unexpectedly"},
+                   crashes_among(out_.results.exits, stages_, out_.history.roles()));
       case CheckKind::growth:
         if (growth_.samples() == 0) return;
-        return add(growth_.finding({}), growth_.anomaly());
+        return add(growth_.finding({}), violations_in(growth_.finding({}), growth_.anomalies()));
       case CheckKind::steady_leader:
         return add(judge_steady_leader(is_enabled(CheckKind::steady_leader), steady_leader_.judged()));
       case CheckKind::exercised:
         return add(exercise_.finding(out_.history.faults()));
       case CheckKind::read_back:
-        return add(check_read_back(plan_, input_.target, stages_));
+        add(check_read_back(plan_, input_.target, stages_));
+        for (Violation& loss : evidence_.violations) {
+          if (loss.check == name)
+            loss.keys = {stages_.read_back->lost_keys.begin(), stages_.read_back->lost_keys.end()};
+        }
+        return;
       case CheckKind::convergence:
         return add(check_convergence(plan_, stages_));
       case CheckKind::final_write:
@@ -384,7 +476,7 @@ class FinalCheck {
   }
 
   void compare_with_online_check() {
-    const std::optional<Finding> conflict = check_agreement(stages_.seen_online, out_.results.findings);
+    const std::optional<Finding> conflict = check_agreement(stages_.seen_online, evidence_);
     add(conflict);
     // The status check is the same code in both places. It disagrees only with what an earlier version recorded.
     if (!conflict || checker::check_kind(stages_.seen_online->check) == CheckKind::status) return;
@@ -412,9 +504,9 @@ class FinalCheck {
   CommandCheck commands_;
   std::optional<std::chrono::nanoseconds> last_success_;  // in the drivers' history
   FailpointHits failpoint_hits_;
-  Violations violations_;
+  DeclaredExits declared_exits_{input_.target, plan_, settled_within(plan_)};
+  RunEvidence evidence_;
   bool has_group_status_ = false;
-  bool has_other_keys_ = false;  // they are reported for the first failing check only
   CheckedRun out_;
 };
 

@@ -46,7 +46,11 @@ TEST(Agreement, IsMissingWhenTheJudgementDoesNotConfirmWhatWasSeenOnline) {
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.about);
-    EXPECT_EQ(!check_agreement(c.seen, c.judged), c.agree);
+    RunEvidence evidence{.obligations = c.judged};
+    for (const checker::Finding& one : c.judged) {
+      if (one.verdict == Verdict::invalid) evidence.violations.push_back({.check = one.check});
+    }
+    EXPECT_EQ(!check_agreement(c.seen, evidence), c.agree);
   }
 }
 
@@ -127,6 +131,7 @@ TEST(SuspectsOfAnOutage, ExcludeWhatHappenedAfterItBegan) {
   Results results;
   results.verdict = Verdict::unavailable;
   results.fingerprint = "availability/no-fault";
+  complete_stored(results);
   results.load_ended = 30s;
   results.findings = {{.check = "availability", .verdict = results.verdict, .summary = "from 10.000 s to 30.000 s"}};
   checker::History history;

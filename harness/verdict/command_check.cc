@@ -5,6 +5,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <set>
 #include <span>
 
 #include <csignal>
@@ -12,6 +13,7 @@
 #include "harness/record/events/crash_report.h"
 #include "harness/record/events/reason_for_end.h"
 #include "harness/text/quantities.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
 
 namespace ordeal::harness {
 namespace {
@@ -130,18 +132,17 @@ std::vector<CommandFailure> failures_of_command(const CommandEvent& command, con
   return failures;
 }
 
-checker::CheckResult result_of_failure(const CommandEvent& command, CommandFailure failure) {
+checker::Finding finding_of_command(const CommandEvent& command, CommandFailure failure) {
   constexpr std::size_t shown_lines = 3;
-  checker::CheckResult result{{checker::Finding{check_name(checker::CheckKind::commands), failure.verdict}}};
   if (failure.verdict == Verdict::unknown && failure.cause.find("No such file") != std::string::npos)
     failure.hint = "commands run in a scratch directory, so name your files as ${here}/FILE";
-  result.finding.summary = fmt::format("{} {}{}{}{}{}", command.name, failure.what, failure.cause.empty() ? "" : ": ",
-                                       failure.cause, failure.hint.empty() ? "" : "; ", failure.hint);
-  result.anomaly = command.name + " " + (failure.cause.empty() ? failure.what : failure.cause);
-  result.finding.details = {fmt::format("its output is in nodes/test/stdout.log, as #{}", command.number)};
+  checker::Finding finding{check_name(checker::CheckKind::commands), failure.verdict};
+  finding.summary = fmt::format("{} {}{}{}{}{}", command.name, failure.what, failure.cause.empty() ? "" : ": ",
+                                failure.cause, failure.hint.empty() ? "" : "; ", failure.hint);
+  finding.details = {fmt::format("its output is in nodes/test/stdout.log, as #{}", command.number)};
   for (const std::string& line : std::span(command.last_lines).last(std::min(shown_lines, command.last_lines.size())))
-    result.finding.details.push_back("| " + line);
-  return result;
+    finding.details.push_back("| " + line);
+  return finding;
 }
 
 }  // namespace
@@ -166,14 +167,21 @@ std::vector<CommandCheck::Invocation> CommandCheck::drivers() const {
   return drivers.empty() ? others : drivers;
 }
 
-checker::CheckResult CommandCheck::result(const Context& context) const {
-  checker::CheckResult worst{{finding_without_failure(context)}};
+checker::Finding CommandCheck::finding(const Context& context) const {
   for (const auto& [number, one] : invocations_) {
     for (const CommandFailure& failure : failures_of_command(one.last, context.test, evidence_)) {
-      if (failure.verdict > worst.finding.verdict) worst = result_of_failure(one.last, failure);
+      if (failure.verdict == Verdict::unknown) return finding_of_command(one.last, failure);
     }
   }
-  return worst;
+  return finding_without_failure(context);
+}
+
+std::vector<std::string> CommandCheck::undecided(const TestSpec& test) const {
+  std::set<std::string> names;
+  for (const auto& [number, one] : invocations_) {
+    if (failures_of_command(one.last, test, evidence_).front().verdict == Verdict::unknown) names.insert(one.last.name);
+  }
+  return {names.begin(), names.end()};
 }
 
 std::vector<Violation> CommandCheck::violations(const TestSpec& test) const {
@@ -181,17 +189,13 @@ std::vector<Violation> CommandCheck::violations(const TestSpec& test) const {
   for (const auto& [number, one] : invocations_) {
     for (const CommandFailure& failure : failures_of_command(one.last, test, evidence_)) {
       if (failure.verdict < Verdict::unavailable) continue;
-      const checker::CheckResult result = result_of_failure(one.last, failure);
-      violations.push_back(violation_in(result.finding, result.anomaly));
-      // Versions up to 0.3.0 named a failure by the command's last lines, and without the failed statement.
-      std::string of_whole = one.last.failed_tests.empty()
-                                 ? result.anomaly
-                                 : result_of_failure(one.last, failure_of_exit(one.last)).anomaly;
-      if (failure.cause.starts_with("AssertionError    ")) of_whole = one.last.name + " AssertionError";
-      violations.back().former_anomaly = violation_in(result.finding, of_whole).former_anomaly;
+      violations.push_back(violation_in(finding_of_command(one.last, failure),
+                                        one.last.name + " " + (failure.cause.empty() ? failure.what : failure.cause)));
     }
   }
-  std::ranges::stable_sort(violations, std::greater(), [](const Violation& one) { return one.finding.verdict; });
+  std::ranges::stable_sort(violations, std::greater(), &Violation::verdict);
+  for (std::size_t at = 1; at < violations.size(); ++at)
+    violations[at].evidence.details.clear();  // one output is enough
   return violations;
 }
 

@@ -12,12 +12,12 @@
 #include <string>
 #include <vector>
 
-#include "checker/pipeline/check.h"
 #include "harness/record/events/command_event.h"
 #include "harness/record/events/fault_spans.h"
 #include "harness/record/events/obligation_events.h"
 #include "harness/record/results/results.h"
-#include "harness/verdict/diagnosis/fingerprint.h"
+#include "harness/spec/target/target.h"
+#include "harness/verdict/violation.h"
 
 namespace ordeal::harness {
 
@@ -40,8 +40,9 @@ class CommandCheck {
 
   void observe(const checker::Event& event);
 
-  checker::CheckResult result(const Context& context) const;
-  std::vector<Violation> violations(const TestSpec& test) const;  // of all failed commands, the worst first
+  checker::Finding finding(const Context& context) const;          // apart from the violations
+  std::vector<Violation> violations(const TestSpec& test) const;   // of all failed commands, the worst first
+  std::vector<std::string> undecided(const TestSpec& test) const;  // the names of those whose verdict is unknown
   void add_coverage(RunCoverage& coverage) const;
   std::vector<Invocation> drivers() const;  // in the order of their starts; without any, the `anytime` commands
   std::chrono::nanoseconds monotonic_zero() const { return monotonic_zero_; }  // CLOCK_MONOTONIC at time 0

@@ -23,9 +23,6 @@ constexpr std::uint64_t decisive_errors = 10, decisive_rejections = 100, decisiv
 void ExerciseCheck::observe(const checker::Event& event) {
   using enum checker::EventType;
   if (event.process == checker::nemesis_process) {
-    if (const std::string note = event.f == nemesis::NamedAction::name ? event.value.text_at("note") : "";
-        note.starts_with("started "))
-      actions_[event.value.field_or<std::int64_t>("id")] = event.f + note.substr(note.find(' '));
     if (event.f == unhealed_event) unhealed_ = event.value.text_at("what");
     has_commands_ |= command_of(event).has_value();
     if (event.f == "step") load_served_during_steps_ = load_served_;
@@ -34,6 +31,8 @@ void ExerciseCheck::observe(const checker::Event& event) {
   if (event.type == invoke) return;
   const bool has_step_key = event.key && !check_of_step_key(*event.key).empty();
   const bool wrote = event.type == ok && !checker::only_observes(event.f);
+  has_tried_to_write_ |= !checker::only_observes(event.f);
+  has_written_ |= wrote;
   steps_wrote_ |= wrote && has_step_key;
   if (!stages_.load_began || stages_.load_ended) return;
   anyone_wrote_ |= wrote;
@@ -82,9 +81,9 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
     const bool was_reached = group.empty() || std::ranges::any_of(faults, [&](const FaultSpan& other) {
                                return !other.nodes.empty() && other.fault.ends_with(group);
                              });
-    Attempts& attempts = kinds[actions_.contains(fault.id) ? actions_.at(fault.id)
-                               : was_reached               ? fault.kind
-                                                           : fault.fault];
+    Attempts& attempts = kinds[!fault.action.empty() ? fault.kind + " " + fault.action
+                               : was_reached         ? fault.kind
+                                                     : fault.fault];
     ++attempts.total;
     attempts.worked += fault.effect ? 1 : 0;
     attempts.last_problem = fault.note.empty() ? "" : fmt::format(" ({:.200})", fault.note);
@@ -129,6 +128,7 @@ checker::Finding ExerciseCheck::finding(const std::vector<FaultSpan>& faults) co
   if (!has_commands_) finding.summary.insert(0, fmt::format("{} operations succeeded under load, ", ok_));
   if (const Overload& overload = stages_.overload_under_load; overload.seconds > 0)
     finding.summary += fmt::format("; for {} s {}", overload.seconds, words_of(overload.worst, plan_.nodes));
+  if (stages_.udp_passed && stages_.first_network_fault) finding.not_checked.emplace_back(udp_passes_faults);
   // A failure counts however little the run did.
   if (stages_.failed_early || std::ranges::count(stages_.exits, false, &NodeExit::expected) > 0 ||
       (stages_.seen_online && stages_.seen_online->ended_load))

@@ -28,7 +28,8 @@ class ExerciseCheck {
   void observe(const checker::Event& event);
   checker::Finding finding(const std::vector<FaultSpan>& faults) const;
   bool lacks_faults(const std::vector<FaultSpan>& faults) const;  // too few took effect for a pass
-  bool steps_wrote() const { return steps_wrote_; }               // to keys of their own, beside the workload's
+  bool has_only_failed_writes() const { return has_tried_to_write_ && !has_written_; }
+  bool steps_wrote() const { return steps_wrote_; }  // to keys of their own, beside the workload's
 
  private:
   struct Attempts {
@@ -46,12 +47,11 @@ class ExerciseCheck {
 
   const Plan& plan_;
   const RunStages& stages_;
-  std::map<std::string, Attempts> operations_;   // by f
-  std::map<std::int64_t, std::string> actions_;  // by fault: "action compact"; each counts as a kind of fault
+  std::map<std::string, Attempts> operations_;  // by f
   std::uint64_t ok_ = 0;
   bool load_served_ = false, load_served_during_steps_ = false, steps_wrote_ = false, anyone_wrote_ = false;
   std::string unhealed_;
-  bool has_commands_ = false;
+  bool has_commands_ = false, has_tried_to_write_ = false, has_written_ = false;
 };
 
 }  // namespace ordeal::harness

@@ -164,9 +164,12 @@ std::string GrowthCheck::suspect() const {
   return found.empty() ? "" : found.front().subject();
 }
 
-std::string GrowthCheck::anomaly() const {
-  const std::vector<Growth> found = growing();
-  return found.empty() ? "" : found.front().resource.key;
+checker::NamedViolations GrowthCheck::anomalies() const {
+  checker::NamedViolations found;
+  for (const Growth& growth : growing()) {
+    if (growth.is_confirmed()) add_if_new(found, {growth.resource.key, growth.summary()});
+  }
+  return found;
 }
 
 checker::Finding GrowthCheck::finding(const checker::History& /*history*/) const {

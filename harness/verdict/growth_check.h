@@ -41,7 +41,7 @@ class GrowthCheck final : public checker::EventCheck {
 
   void observe(const checker::Event& event) override;
   checker::Finding finding(const checker::History& history) const override;
-  std::string anomaly() const override;  // the resource
+  checker::NamedViolations anomalies() const override;  // named after the resources
 
   std::size_t samples() const;  // of the node with the most
   // What grows fast enough to become a finding, such as "the disk use of n3"; empty: nothing.

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "checker/testing/first_anomaly.h"
+
 namespace ordeal::harness {
 namespace {
 
@@ -41,7 +43,8 @@ TEST(GrowthCheck, SuspectsALeakEarlyAndNamesItsResource) {
   for (const auto& [resource, usage] : leaks) {
     for (const int cycles : {9, 18, 36, 72, 73}) {
       const GrowthCheck check = after_cycles(cycles, usage);
-      EXPECT_EQ(check.anomaly(), resource) << cycles;
+      EXPECT_NE(check.suspect(), "") << cycles;
+      EXPECT_EQ(first_anomaly(check), cycles == 73 ? resource : "") << cycles;
       EXPECT_EQ(check.finding({}).verdict, cycles == 73 ? Verdict::unavailable : Verdict::not_exercised);
     }
   }

@@ -1,18 +1,18 @@
-// Did a node write a log line that raises an alarm? Reads the logs in the run folder.
+// Did a node write a log line that raises an alarm? Reads the logs in the run directory. Any thread.
 
 #pragma once
 
-#include "checker/verdict.h"
+#include <vector>
+
 #include "harness/record/directory/run_directory.h"
 #include "harness/record/logs/timed_log.h"
 #include "harness/spec/target/target.h"
-#include "nemesis/plan/selector.h"
+#include "harness/verdict/violation.h"
 
 namespace ordeal::harness {
 
-// `damaged`: nodes whose files the nemesis had damaged. What such a node writes about the damage is no alarm, if the
-// target's file describes it. `signatures` receives the signature of each alarm that counts.
-checker::Finding check_logs(const Target& target, const RunDirectory& folder, const nemesis::Nodes& damaged,
-                            const LogTiming& timing, std::vector<std::string>& signatures);
+// Appends a violation for each alarm, and returns the finding that holds if none of them stands.
+checker::Finding check_logs(const Target& target, const RunDirectory& folder, const LogTiming& timing,
+                            std::vector<Violation>& violations);
 
 }  // namespace ordeal::harness

@@ -84,16 +84,14 @@ Finding check_readiness(const Plan& plan, const RunStages& stages) {
   if (stages.recoveries.empty()) return {name, Verdict::unknown, "the run ended before recovery could be checked"};
   for (const NodeRecovery& node : stages.recoveries) {
     if (!node.excused.empty()) continue;
-    return excuse_slow_recovery(plan, stages,
-                                {name, Verdict::unavailable,
-                                 fmt::format("{} was not ready within {} after all faults were healed: {}", node.node,
-                                             duration_text(plan.recovery_within), node.last_error)});
+    return {name, Verdict::unavailable,
+            fmt::format("{} was not ready within {} after all faults were healed: {}", node.node,
+                        duration_text(plan.recovery_within), node.last_error)};
   }
   if (stages.drivers && stages.drivers->lost_leader)
-    return excuse_slow_recovery(plan, stages,
-                                {name, Verdict::unavailable,
-                                 fmt::format("no leader was elected within {} after all faults were healed",
-                                             duration_text(plan.recovery_within))});
+    return {name, Verdict::unavailable,
+            fmt::format("no leader was elected within {} after all faults were healed",
+                        duration_text(plan.recovery_within))};
   return {name, Verdict::valid, "every node passed its readiness probe after healing"};
 }
 
@@ -115,7 +113,7 @@ Finding check_read_back(const Plan& plan, const Target& target, const RunStages&
     } else {
       finding.verdict = Verdict::unavailable;
     }
-    return excuse_slow_recovery(plan, stages, finding);
+    return finding;
   }
   if (reads.failed > 0) return finding;
   if (reads.keys == 0) return checker::skipped_finding(finding.check, "no write was acknowledged");
@@ -144,7 +142,7 @@ Finding check_final_write(const Plan& plan, const Target& target, const RunStage
   }
   if (!failure.empty() && !excuse.empty())
     return {name, Verdict::not_exercised, fmt::format("{}; this proves nothing: {}", failure, excuse)};
-  if (!failure.empty()) return excuse_slow_recovery(plan, stages, {name, Verdict::unavailable, failure});
+  if (!failure.empty()) return {name, Verdict::unavailable, failure};
   if (accepted == 0) return checker::skipped_finding(name, fmt::to_string(fmt::join(not_checked, "; ")));
   return {.check = name,
           .summary = fmt::format("{} accepted a write after healing",
@@ -180,7 +178,7 @@ Finding check_convergence(const Plan& plan, const RunStages& stages) {
     return checker::skipped_finding(finding.check, "no member was compared: " + unobserved.begin()->first);
   for (const auto& [reason, nodes] : unobserved)
     finding.not_checked.push_back(fmt::format("not compared: {} ({})", fmt::join(nodes, ", "), reason));
-  if (finding.verdict != Verdict::valid) return excuse_slow_recovery(plan, stages, finding);
+  if (finding.verdict != Verdict::valid) return finding;
   finding.summary = caught_up < 2 ? "there are no two members to compare"
                                   : fmt::format("{} members converged, according to their own {}", caught_up,
                                                 fmt::join(methods, " or "));

@@ -122,14 +122,18 @@ class RaftEventLogs {
     }
     std::vector<std::string_view> rules;
     std::uint64_t count = 0;
+    std::optional<RaftFinding> failed;
     for (auto& [group, check] : checks) {
       const checker::RaftVerdict verdict = std::move(check).finish();
-      if (!verdict.violations.empty()) return explain(group, verdict.violations);
+      if (!failed && !verdict.violations.empty()) failed = explain(group, verdict.violations);
+      for (const RaftViolation& one : verdict.violations)
+        add_if_new(failed->anomalies, {std::string(rule_name(one.rule)), in_group(group) + sentence(one)});
       count += verdict.events;
       for (const auto rule : verdict.checked) {
         if (std::ranges::count(rules, rule_name(rule)) == 0) rules.push_back(rule_name(rule));
       }
     }
+    if (failed) return *failed;
     if (!incomplete_.empty()) return conclude(checker::Verdict::unknown, incomplete_);
     const std::string events = counted(count, "event");
     if (!rules.empty())
@@ -172,10 +176,14 @@ class RaftEventLogs {
     return {finding_};
   }
 
+  static std::string sentence(const RaftViolation& one) {
+    return fmt::format("{}: {}", rule_name(one.rule), printable(one.fact));
+  }
+  static std::string in_group(const std::string& group) {
+    return group.empty() ? "" : fmt::format("in group {}, ", printable(group, 100));
+  }
+
   RaftFinding explain(const std::string& group, const std::vector<RaftViolation>& violations) {
-    const auto sentence = [](const RaftViolation& one) {
-      return fmt::format("{}: {}", rule_name(one.rule), printable(one.fact));
-    };
     const RaftViolation& first = violations.front();
     BrokenRule broken{.rule = std::string(rule_name(first.rule)),
                       .statement = std::string(rule_statement(first.rule)),
@@ -208,10 +216,7 @@ class RaftEventLogs {
     if (!has_reached_limit_) add_logs(group, shown, broken);
     if (!incomplete_.empty()) finding_.not_checked.push_back(incomplete_);
     for (std::size_t i = 1; i < violations.size(); ++i) finding_.details.push_back("also " + sentence(violations[i]));
-    return {conclude(checker::Verdict::invalid,
-                     (group.empty() ? "" : fmt::format("in group {}, ", printable(group, 100))) + sentence(first))
-                .finding,
-            broken};
+    return {conclude(checker::Verdict::invalid, in_group(group) + sentence(first)).finding, broken};
   }
 
   LogLine last_line(const std::string& node, const std::function<bool(const LogLine&)>& is_wanted) const {

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <optional>
 
+#include "checker/event_check.h"
 #include "checker/linearizable.h"
 #include "checker/verdict.h"
 #include "harness/record/logs/timed_log.h"
@@ -18,6 +19,7 @@ namespace ordeal::harness {
 struct RaftFinding {
   checker::Finding finding;
   std::optional<BrokenRule> broken_rule{};
+  checker::NamedViolations anomalies{};  // each broken rule of each group, that of the finding first
 };
 
 // `damaged` are the nodes whose files were corrupted. A violation stands despite malformed events and limits.

@@ -26,18 +26,17 @@ checker::Event impossible_reply_event(const std::string& node, const workloads::
 void ReplyCheck::observe(const checker::Event& event) {
   if (event.process != checker::nemesis_process || event.f != impossible_reply) return;
   ++count_;
-  if (others_.size() == most_details) return;
   const checker::Value& value = event.value;
   const std::string key = value.text_at("key");
   std::string sentence =
       fmt::format("{} sent an impossible response to {}{} at {:.3f} s (event {}): {}", value.text_at("node"),
                   value.text_at("operation"), key.empty() ? "" : " of key " + key,
                   std::chrono::duration<double>(event.time).count(), event.index, value.text_at("reply"));
-  if (first_) {
-    others_.push_back(std::move(sentence));
-  } else {
+  add_if_new(anomalies_, {value.text_at("kind"), sentence, checker::Interval{event.time, event.time}});
+  if (!first_) {
     first_ = std::move(sentence);
-    first_kind_ = value.text_at("kind");
+  } else if (others_.size() < most_details) {
+    others_.push_back(std::move(sentence));
   }
 }
 

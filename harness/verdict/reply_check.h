@@ -29,11 +29,11 @@ class ReplyCheck final : public checker::EventCheck {
   void observe(const checker::Event& event) override;
   const std::optional<std::string>& violation() const override { return first_; }
   checker::Finding finding(const checker::History& history) const override;
-  std::string anomaly() const override { return first_kind_; }
+  checker::NamedViolations anomalies() const override { return anomalies_; }
 
  private:
   std::optional<std::string> first_;
-  std::string first_kind_;
+  checker::NamedViolations anomalies_;
   std::vector<std::string> others_;  // at most most_details
   std::uint64_t count_ = 0;
 };

@@ -19,26 +19,22 @@ std::string anomaly_of_report(const SanitizerReport& report) {
 
 }  // namespace
 
-std::vector<Violation> add_sanitizer_finding(const std::vector<SanitizerReport>& reports, Results& results) {
+std::vector<Violation> sanitizer_violations(const std::vector<SanitizerReport>& reports) {
   std::vector<Violation> violations;
-  checker::Finding finding{check_name(checker::CheckKind::sanitizers), checker::Verdict::invalid};
   for (const SanitizerReport& report : reports) {
     const std::string sentence = fmt::format("{} reported: {} ({})", report.node, report.name(), report.place);
-    if (finding.summary.empty()) {
-      finding.summary = sentence;
-      for (const std::string& line : report.lines) finding.details.push_back("  | " + line);
-    } else {
-      finding.details.push_back(sentence);
+    checker::Finding evidence{
+        check_name(checker::CheckKind::sanitizers), checker::Verdict::invalid, sentence, {sentence}};
+    for (const std::string& line : report.lines) {
+      if (violations.empty()) evidence.details.push_back("  | " + line);
     }
-    const std::string anomaly = anomaly_of_report(report);
-    violations.push_back({{finding.check, finding.verdict, sentence},
-                          anomaly,
-                          anomaly,
-                          {},
-                          report.ended_node ? report.node : "",
-                          report.lines});
+    // Only a report that has ended its node explains an exit of that node.
+    violations.push_back({.check = evidence.check,
+                          .anomaly = anomaly_of_report(report),
+                          .node = report.ended_node ? report.node : "",
+                          .lines = report.lines,
+                          .evidence = evidence});
   }
-  if (!reports.empty()) results.findings.push_back(std::move(finding));
   return violations;
 }
 

@@ -3,7 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "harness/record/directory/run_directory.h"
-#include "harness/verdict/diagnosis/failures.h"
+#include "harness/verdict/stage_findings.h"
+#include "harness/verdict/testing/decided.h"
 #include "nemesis/inject/testing/temporary_directory.h"
 
 namespace ordeal::harness {
@@ -14,15 +15,10 @@ Results with_reports_in(const std::string& log, const std::string& crash = "", c
   const nemesis::TemporaryDirectory run;
   create_directories(run.path() / "nodes/n1");
   write_file(run.path() / "nodes/n1/stderr.log", log);
-  Results results;
-  const std::vector<NodeExit> exits{{"n1", {}, crash.empty(), "exit status 1", {crash}}};
-  results.findings = {check_exits(exits)};
-  if (!alarm.empty()) results.findings.push_back({"log-alarms", checker::Verdict::invalid, "", {"log:1: " + alarm}});
-  Violations violations{{"exits", crashes_among(exits, exits)}};
-  if (!alarm.empty()) violations["log-alarms"] = alarms_in(results.findings.back());
-  violations["sanitizers"] = add_sanitizer_finding(read_sanitizer_reports(run.path()), results);
-  add_failures(results, violations, {}, {});
-  return results;
+  std::vector<Violation> violations = crashes_among({{"n1", {}, crash.empty(), "exit status 1", {crash}}}, {});
+  if (!alarm.empty()) violations.push_back(alarm_with(alarm));
+  std::ranges::move(sanitizer_violations(read_sanitizer_reports(run.path())), std::back_inserter(violations));
+  return decided(violations);
 }
 
 constexpr const char* use_after_free_report =
@@ -74,8 +70,6 @@ TEST(SanitizerReports, ExplainTheCrashAndTheAlarmThatTheyCause) {
     EXPECT_EQ(results.fingerprint, "sanitizers/heap-use-after-free-in-append/any-fault");
     EXPECT_EQ(results.failures.size(), 1U);
   }
-  EXPECT_TRUE(is_listed_as("exits/aborting/no-fault", crashed.failures.front()));
-  EXPECT_TRUE(is_listed_as("log-alarms/log-error-addresssanitizer-*", alarmed.failures.front()));
   EXPECT_EQ(with_reports_in(log, "ABORTING", "slow disk").failures.size(), 3U) << "the node outlived the report";
 }
 

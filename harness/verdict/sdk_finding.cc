@@ -7,35 +7,29 @@
 #include "checker/pipeline/check_kind.h"
 #include "harness/spec/target/target_variables.h"
 #include "harness/text/quantities.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
 
 namespace ordeal::harness {
 
-namespace {
-
-std::string sentence_of(const FailedSdkAssertion& failure) {
-  return fmt::format("{} {} \"{}\"{}", failure.node == commands_directory ? "a test command" : failure.node,
-                     failure.is_unreachable ? "reached the unreachable code" : "failed the assertion", failure.message,
-                     failure.source.empty() ? "" : " at " + failure.source);
-}
-
-}  // namespace
-
-std::vector<Violation> failed_sdk_assertions(const SdkAssertions& assertions, const nemesis::Nodes& damaged) {
+std::vector<Violation> failed_sdk_assertions(const SdkAssertions& assertions) {
   std::vector<Violation> violations;
   for (const FailedSdkAssertion& failure : assertions.failures) {
-    if (damaged.contains(failure.node)) continue;
-    violations.push_back(
-        violation_in({check_name(checker::CheckKind::assertions), checker::Verdict::invalid, sentence_of(failure)},
-                     failure.message));
+    const std::string sentence =
+        fmt::format("{} {} \"{}\"{}", failure.node == commands_directory ? "a test command" : failure.node,
+                    failure.is_unreachable ? "reached the unreachable code" : "failed the assertion", failure.message,
+                    failure.source.empty() ? "" : " at " + failure.source);
+    const std::string detail =
+        fmt::format("{}: {}{}", failure.place, sentence, failure.details.empty() ? "" : " with " + failure.details);
+    const checker::Finding evidence{
+        check_name(checker::CheckKind::assertions), checker::Verdict::invalid, sentence, {detail}};
+    violations.emplace_back(violation_in(evidence, failure.message)).node = failure.node;
   }
   return violations;
 }
 
-std::optional<checker::CheckResult> check_sdk_assertions(const SdkAssertions& assertions,
-                                                         const nemesis::Nodes& damaged) {
+std::optional<checker::Finding> check_sdk_assertions(const SdkAssertions& assertions) {
   if (!assertions.is_used && assertions.unread.empty()) return std::nullopt;
-  checker::CheckResult result{{checker::Finding{.check = check_name(checker::CheckKind::assertions)}}};
-  checker::Finding& finding = result.finding;
+  checker::Finding finding{.check = check_name(checker::CheckKind::assertions)};
   const auto reached = std::ranges::count_if(assertions.goals, [](const auto& goal) { return goal.second > 0; });
   finding.summary = fmt::format("no Antithesis SDK assertion failed{}; {} of {} reached",
                                 assertions.failures.empty() ? "" : " at an undamaged node", reached,
@@ -57,20 +51,9 @@ std::optional<checker::CheckResult> check_sdk_assertions(const SdkAssertions& as
                       " is a malformed assertion, which may have failed; write one JSON object per line, with "
                       "`assert_type`, `hit` and a `condition` that is true or false";
   }
-  for (const FailedSdkAssertion& failure : assertions.failures) {
-    const std::string sentence = sentence_of(failure);
-    const bool is_excused = damaged.contains(failure.node);
-    finding.details.push_back(fmt::format("{}: {}{}{}", failure.place,
-                                          is_excused ? "ignored because a file was corrupted: " : "", sentence,
-                                          failure.details.empty() ? "" : " with " + failure.details));
-    if (is_excused || finding.verdict == checker::Verdict::invalid) continue;
-    finding.verdict = checker::Verdict::invalid;
-    finding.summary = sentence;
-    result.anomaly = failure.message;
-  }
   if (assertions.malformed_lines > 0)
     finding.details.push_back("ignored " + counted(assertions.malformed_lines, "malformed line"));
-  return result;
+  return finding;
 }
 
 void add_sdk_coverage(const SdkAssertions& assertions, RunCoverage& coverage) {

@@ -6,6 +6,8 @@
 #include <fstream>
 
 #include "harness/record/testing/temporary_directory.h"
+#include "harness/verdict/decide.h"
+#include "harness/verdict/excuses.h"
 
 namespace ordeal::harness {
 namespace {
@@ -24,6 +26,21 @@ SdkAssertions assertions_in(const std::string& output, std::uint64_t max_bytes =
   std::filesystem::create_directories(run.path() / "nodes/n1");
   std::ofstream(sdk_output_file(run.path() / "nodes/n1", 2)) << output;
   return read_sdk_assertions(run.path(), max_bytes);
+}
+
+Verdict verdict_on(const SdkAssertions& assertions, const std::string& damaged_node = "n2") {
+  RunStages stages;
+  stages.damaged[damaged_node] = {};
+  return decide(failed_sdk_assertions(assertions), excuses_of({}, {}, stages),
+                std::vector{*check_sdk_assertions(assertions)})
+      .verdict;
+}
+
+TEST(SdkAssertionCheck, FindsAnotherAssertionAfterManyRepetitionsOfOne) {
+  std::string output, other = sdk_line("always", true, true, false);
+  for (int repetition = 0; repetition < 50; ++repetition) output += other;
+  other.replace(other.find("\"m\""), 3, "\"other\"");
+  EXPECT_EQ(failed_sdk_assertions(assertions_in(output + other)).back().anomaly, "other");
 }
 
 TEST(SdkAssertionCheck, FailsOnlyForAFalseAlwaysOrAReachedUnreachable) {
@@ -45,8 +62,8 @@ TEST(SdkAssertionCheck, FailsOnlyForAFalseAlwaysOrAReachedUnreachable) {
                {sdk_line("reachability", false, true, false), Verdict::invalid}};
   for (const auto& [line, verdict, hits] : table) {
     const SdkAssertions found = assertions_in(line);
-    EXPECT_EQ(check_sdk_assertions(found, {})->finding.verdict, verdict) << line;
-    EXPECT_EQ(check_sdk_assertions(found, {"n1"})->finding.verdict, Verdict::valid) << line;
+    EXPECT_EQ(verdict_on(found), verdict) << line;
+    EXPECT_EQ(verdict_on(found, "n1"), Verdict::valid) << line;
     EXPECT_EQ(found.goals.empty() ? std::nullopt : std::optional(found.goals.at("m")), hits) << line;
   }
 }
@@ -60,8 +77,8 @@ TEST(SdkAssertionCheck, ToleratesDamagedOutputButDoesNotPassWhatItHasNotRead) {
                                                    {std::string((1 << 20) - 9, 'x') + "\n" + failed, Verdict::invalid},
                                                    {std::string(2 << 20, 'x') + "\n" + failed, Verdict::unknown}};
   for (const auto& [output, verdict] : table)
-    EXPECT_EQ(check_sdk_assertions(assertions_in(output, 2 << 20), {})->finding.verdict, verdict) << output.size();
-  EXPECT_FALSE(check_sdk_assertions(assertions_in("{\"antithesis_sdk\":{}}\n"), {}));
+    EXPECT_EQ(verdict_on(assertions_in(output, 2 << 20)), verdict) << output.size();
+  EXPECT_FALSE(check_sdk_assertions(assertions_in("{\"antithesis_sdk\":{}}\n")));
 }
 
 }  // namespace

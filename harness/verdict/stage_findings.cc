@@ -8,7 +8,9 @@
 
 #include "checker/pipeline/check_kind.h"
 #include "harness/record/events/crash_report.h"
+#include "harness/record/logs/crash_signature.h"
 #include "harness/text/quantities.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
 
 namespace ordeal::harness {
 
@@ -19,18 +21,6 @@ using checker::Verdict;
 
 namespace {
 
-constexpr std::string_view nothing_proven = "inconclusive because ";
-
-// Why a violation proves nothing against the target; empty: it does prove something.
-std::string_view why_nothing_is_proven(const RunStages& stages) {
-  if (stages.loss_permitted) {
-    return stages.loss_permitted->majority ? "files were corrupted on a majority of nodes"
-                                           : "a node's data directory was wiped, including its votes";
-  }
-  const bool is_cut_off = stages.nodes_were_signalled && !stages.seen_online;
-  return is_cut_off ? "the signal that interrupted the run also terminated nodes" : "";
-}
-
 // Was the node ended by the signal that interrupted the run? To end a job or a service, all its processes are
 // signalled: the nodes, and the harness, which notices it a little later. A crash is always the node's own.
 bool was_signalled(const NodeExit& exit, std::chrono::nanoseconds interrupted) {
@@ -38,11 +28,41 @@ bool was_signalled(const NodeExit& exit, std::chrono::nanoseconds interrupted) {
   return !crashed && exit.time >= interrupted - std::chrono::seconds(1);
 }
 
-// A node that did not get the processor in time could not serve in time.
-void blame_machine(const Strain& strain, const Plan& plan, Finding& finding) {
-  finding.verdict = Verdict::not_exercised;
-  finding.details.insert(finding.details.begin(), finding.summary);
-  finding.summary = std::string(nothing_proven) + words_of(strain, plan.nodes);
+// A minority of crashed followers explains only why those nodes do not serve.
+std::set<CheckKind> outages_explained_by(const NodeExit& crash, bool was_follower, const RunStages& stages) {
+  using enum CheckKind;
+  std::set<CheckKind> outages;
+  if (!was_follower) outages = {availability, steps};
+  // Healing restarts a crashed node, so only a later crash explains why the cluster does not recover.
+  const auto own = std::ranges::find(stages.recoveries, crash.node, &NodeRecovery::node);
+  if (crash.time < stages.healed && (own == stages.recoveries.end() || !own->ended)) return outages;
+  const auto is_down = [&](const NodeRecovery& one) {
+    return one.ended || std::ranges::any_of(stages.exits, [&](const NodeExit& exit) {
+             return !exit.expected && exit.node == one.node && exit.time >= stages.healed;
+           });
+  };
+  const auto serves_or_is_down = [&](const NodeRecovery& one) {
+    return one.after || !one.excused.empty() || is_down(one);
+  };
+  const bool stops_cluster =
+      !was_follower || 2 * std::ranges::count_if(stages.recoveries, is_down) >= std::ssize(stages.recoveries);
+  if (stops_cluster) outages.insert(final_write);
+  if (stops_cluster || std::ranges::all_of(stages.recoveries, serves_or_is_down))
+    outages.insert({liveness, convergence, read_back, operations});
+  return outages;
+}
+
+Finding finding_of_crash(const NodeExit& exit) {
+  const std::string time = duration_text(exit.time);
+  std::string sentence = exit.declared_message.empty()
+                             ? fmt::format("{} exited unexpectedly after {}: {}", exit.node, time, crash_text(exit))
+                             : fmt::format("{} exited after {} with the declared message \"{}\": {}", exit.node, time,
+                                           exit.declared_message, crash_text(exit));
+  if (crash_report(exit).cause.empty() && !exit.last_lines.empty())
+    sentence += fmt::format("; its last line was: {:.200}", exit.last_lines.back());
+  Finding finding{check_name(CheckKind::exits), Verdict::unavailable, sentence, {sentence}};
+  for (const std::string& line : exit.last_lines) finding.details.push_back("  | " + line);
+  return finding;
 }
 
 }  // namespace
@@ -86,10 +106,10 @@ void RunStages::observe(const Event& event) {
     step_began_ = event.time;
     steps.push_back(std::move(*step));
   }
+  if (!first_network_fault && (event.f == nemesis::Partition::name || event.f == nemesis::Packets::name))
+    first_network_fault = event.time;
   if (auto files = damaged_files_of(event)) {
-    if (!loss_permitted && (files->majority || files->wiped || !std::ranges::includes(damaged, files->nodes)))
-      excuses_began.insert(event.time);
-    damaged.insert(files->nodes.begin(), files->nodes.end());
+    for (const std::string& node : files->nodes) damaged.try_emplace(node, event.time);
     if ((files->majority || files->wiped) && !loss_permitted) loss_permitted = std::move(*files);
   }
 }
@@ -97,8 +117,8 @@ void RunStages::observe(const Event& event) {
 void RunStages::excuse_signalled_nodes() {
   for (NodeExit& exit : exits) {
     if (exit.expected || !interrupted || !was_signalled(exit, *interrupted)) continue;
-    exit.expected = nodes_were_signalled = true;
-    if (!loss_permitted) excuses_began.insert(*interrupted - std::chrono::seconds(1));
+    exit.expected = true;
+    nodes_signalled = *interrupted - std::chrono::seconds(1);
   }
 }
 
@@ -142,8 +162,7 @@ Finding check_liveness(const Plan& plan, const RunStages& stages) {
     }
   }
   const bool asked_some = stages.recoveries.size() < static_cast<std::size_t>(plan.nodes);
-  const auto changes_members = [](const ExecutedStep& step) { return step.text.starts_with("member:"); };
-  if (!missing.empty() && stages.interrupted && std::ranges::any_of(stages.steps, changes_members)) {
+  if (!missing.empty() && stages.interrupted && std::ranges::any_of(stages.steps, &ExecutedStep::changes_members)) {
     // After a signal, the executor does not wait for undecided changes, so a node may have been removed.
     finding.verdict = Verdict::unknown;
     finding.summary = "the run was interrupted, and its membership may not have been settled";
@@ -165,34 +184,27 @@ Finding check_liveness(const Plan& plan, const RunStages& stages) {
                                   served > 1 ? "each of " : "", counted(served, "node"), duration_text(slowest));
   }
   finding.details.insert(finding.details.end(), excused.begin(), excused.end());
-  return excuse_slow_recovery(plan, stages, finding);
-}
-
-Finding excuse_slow_recovery(const Plan& plan, const RunStages& stages, Finding finding) {
-  const Overload& overload = stages.overload_after_load;
-  if (finding.verdict == Verdict::unavailable && overload.seconds > 0 &&
-      overload.explains_failure_in(plan.recovery_within))
-    blame_machine(overload.worst, plan, finding);
   return finding;
 }
 
-std::optional<Finding> check_agreement(const std::optional<SeenViolation>& seen, const std::vector<Finding>& judged) {
-  if (!seen || seen->check.empty()) return std::nullopt;
-  const auto same = std::ranges::find(judged, seen->check, &Finding::check);
-  if (same != judged.end() && same->verdict == Verdict::invalid) return std::nullopt;
-  return Finding{.check = check_name(CheckKind::online),
-                 .verdict = Verdict::unknown,
-                 .summary = fmt::format("at {}, the online {} check reported a violation that the final check does not "
-                                        "confirm; one of them is wrong, so the verdicts of this run are unreliable",
-                                        duration_text(seen->time), seen->check),
-                 .details = {fmt::format("online check: {}", seen->summary),
-                             same == judged.end() ? "final check: not run"
-                                                  : fmt::format("final check: {}: {}",
-                                                                checker::to_string(same->verdict), same->summary)},
-                 .witness = {}};
+std::optional<Finding> check_agreement(const std::optional<SeenViolation>& seen, const RunEvidence& evidence) {
+  if (!seen || seen->check.empty() || std::ranges::count(evidence.violations, seen->check, &Violation::check) > 0)
+    return std::nullopt;
+  const auto same = std::ranges::find(evidence.obligations, seen->check, &Finding::check);
+  return Finding{
+      .check = check_name(CheckKind::online),
+      .verdict = Verdict::unknown,
+      .summary = fmt::format("at {}, the online {} check reported a violation that the final check does not "
+                             "confirm; one of them is wrong, so the verdicts of this run are unreliable",
+                             duration_text(seen->time), seen->check),
+      .details = {fmt::format("online check: {}", seen->summary),
+                  same == evidence.obligations.end()
+                      ? "final check: not run"
+                      : fmt::format("final check: {}: {}", checker::to_string(same->verdict), same->summary)},
+      .witness = {}};
 }
 
-Finding check_steps(const Plan& plan, const RunStages& stages) {
+Finding check_steps(const RunStages& stages) {
   Finding finding{.check = check_name(CheckKind::steps), .verdict = Verdict::valid};
   std::size_t skipped = 0;
   for (const ExecutedStep& step : stages.steps) {
@@ -218,11 +230,6 @@ Finding check_steps(const Plan& plan, const RunStages& stages) {
     finding.not_checked.push_back(fmt::format(
         "skipped {}{}: {}", first->text, skipped > 1 ? fmt::format(" and {} more", skipped - 1) : "", first->detail));
   }
-  const Overload& overload = stages.overload_under_load;
-  if (finding.verdict == Verdict::unavailable && overload.seconds > 0 && stages.load_ended &&
-      (stages.outage_was_overloaded || overload.explains_failure_in(*stages.load_ended - *stages.load_began))) {
-    blame_machine(overload.worst, plan, finding);
-  }
   if (finding.summary.empty() && !stages.ended) {
     finding.verdict = Verdict::unknown;
     finding.summary = "interrupted after " + counted(stages.steps.size(), "step");
@@ -233,36 +240,25 @@ Finding check_steps(const Plan& plan, const RunStages& stages) {
   return finding;
 }
 
-void permit_data_loss(const RunStages& stages, std::vector<Finding>& findings) {
-  const std::string_view reason = why_nothing_is_proven(stages);
-  if (reason.empty()) return;
-  for (Finding& finding : findings) {
-    if (finding.verdict != Verdict::invalid && finding.verdict != Verdict::unavailable) continue;
-    finding.verdict = Verdict::unknown;
-    finding.details.insert(finding.details.begin(), finding.summary);
-    if (stages.loss_permitted) finding.details.push_back(stages.loss_permitted->note);
-    finding.summary = fmt::format("{}{}: {}", nothing_proven, reason, finding.summary);
-  }
-}
-
-Finding check_exits(const std::vector<NodeExit>& exits) {
-  Finding finding{.check = check_name(CheckKind::exits), .verdict = Verdict::valid};
+std::vector<Violation> crashes_among(const std::vector<NodeExit>& exits, const RunStages& stages,
+                                     const RoleHistory& roles) {
+  std::vector<Violation> crashes;
   for (const NodeExit& exit : exits) {
-    if (exit.expected) continue;
-    std::string sentence =
-        fmt::format("{} exited unexpectedly after {}: {}", exit.node, duration_text(exit.time), crash_text(exit));
-    if (crash_report(exit).cause.empty() && !exit.last_lines.empty())
-      sentence += fmt::format("; its last line was: {:.200}", exit.last_lines.back());
-    if (finding.verdict == Verdict::valid) {
-      finding.summary = sentence;
-    } else {
-      finding.details.push_back(sentence);
+    if (exit.expected && exit.declared_message.empty()) continue;
+    bool was_follower = false;  // another node was the last to lead
+    for (const RoleSpan& span : roles.spans()) {
+      if (span.leads() && span.first <= exit.time) was_follower = span.node != exit.node;
     }
-    finding.verdict = Verdict::unavailable;
-    for (const std::string& line : exit.last_lines) finding.details.push_back("  | " + line);
+    Violation& crash = crashes.emplace_back(violation_in(finding_of_crash(exit)));
+    crash.anomaly = exit.declared_message.empty() ? crash_anomaly(exit) : line_signature(exit.declared_message);
+    crash.node = exit.node;
+    crash.interval = {exit.time, exit.time};
+    crash.time = exit.time;
+    crash.lines = crash_report(exit).excerpt;
+    if (!exit.declared_message.empty()) crash.lines.push_back(exit.declared_message);
+    crash.explains = outages_explained_by(exit, was_follower, stages);
   }
-  if (finding.verdict == Verdict::valid) finding.summary = "no node exited unexpectedly";
-  return finding;
+  return crashes;
 }
 
 }  // namespace ordeal::harness

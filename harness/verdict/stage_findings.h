@@ -4,6 +4,7 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -12,10 +13,14 @@
 #include "harness/record/events/obligation_events.h"
 #include "harness/record/events/run_events.h"
 #include "harness/record/results/results.h"
+#include "harness/record/results/role_history.h"
 #include "harness/spec/plan/plan.h"
 #include "harness/spec/target/target.h"
+#include "harness/verdict/violation.h"
 
 namespace ordeal::harness {
+
+inline constexpr const char* udp_passes_faults = "a node uses UDP, which passes every network fault without namespaces";
 
 // How long the machine was too slow for the run.
 struct Overload {
@@ -40,9 +45,10 @@ class RunStages {
   std::optional<std::chrono::nanoseconds> healed;
   bool ended = false;
   bool udp_passed = false;
+  std::optional<std::chrono::nanoseconds> first_network_fault;
   bool setup_crashed = false;                           // there was no load, and nothing but the crash can be checked
   std::optional<std::chrono::nanoseconds> interrupted;  // when a signal came
-  bool nodes_were_signalled = false;                    // it went to the nodes, too: their `exits` are expected
+  std::optional<std::chrono::nanoseconds> nodes_signalled;  // from then on it ended nodes, whose `exits` are expected
   Overload overload_under_load, overload_after_load;
   bool outage_was_overloaded = false;  // during the step that found the cluster unavailable
   std::vector<NodeRecovery> recoveries;
@@ -56,11 +62,10 @@ class RunStages {
   std::vector<NodeExit> exits;
   std::optional<SeenViolation> seen_online;  // the first violation that the online check saw
   std::vector<FrozenNode> frozen;
-  std::vector<ExecutedStep> steps;  // only for a scenario
-  nemesis::Nodes damaged;           // nodes whose files the nemesis had damaged
+  std::vector<ExecutedStep> steps;                          // only for a scenario
+  std::map<std::string, std::chrono::nanoseconds> damaged;  // when the nemesis first damaged the files of a node
   // From this moment on the target may lose data, because a majority held damaged files, or a node was wiped.
   std::optional<DamagedFiles> loss_permitted;
-  std::set<std::chrono::nanoseconds> excuses_began;  // when `damaged` grew, loss was permitted, or nodes were signalled
 
  private:
   void excuse_signalled_nodes();
@@ -72,17 +77,13 @@ class RunStages {
 // unknown, with when and why the run was cut short; nullopt: it came to its end.
 std::optional<checker::Finding> check_completeness(const Plan& plan, const RunStages& stages);
 checker::Finding check_liveness(const Plan& plan, const RunStages& stages);
-// Makes an unavailable finding inconclusive if the machine was overloaded after healing.
-checker::Finding excuse_slow_recovery(const Plan& plan, const RunStages& stages, checker::Finding finding);
-// nullopt: the online check saw nothing, or `judged` confirms it.
-std::optional<checker::Finding> check_agreement(const std::optional<SeenViolation>& seen,
-                                                const std::vector<checker::Finding>& judged);
+// nullopt: the online check saw nothing, or the final checks confirm it.
+std::optional<checker::Finding> check_agreement(const std::optional<SeenViolation>& seen, const RunEvidence& evidence);
 // For a scenario: did every step succeed?
-checker::Finding check_steps(const Plan& plan, const RunStages& stages);
-// From the moment on at which the target may lose data, an invalid or unavailable result proves nothing and becomes
-// unknown. So does what was found only after a signal had ended the nodes along with the run. What the finding said is
-// kept in its details. The caller restores what was proven earlier.
-void permit_data_loss(const RunStages& stages, std::vector<checker::Finding>& findings);
-checker::Finding check_exits(const std::vector<NodeExit>& exits);
+checker::Finding check_steps(const RunStages& stages);
+// One for each exit that is unexpected or has a declared message. `exits` are those of `stages`, with their full
+// reports.
+std::vector<Violation> crashes_among(const std::vector<NodeExit>& exits, const RunStages& stages,
+                                     const RoleHistory& roles = {});
 
 }  // namespace ordeal::harness

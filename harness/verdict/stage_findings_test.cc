@@ -6,6 +6,9 @@
 #include "harness/record/events/run_events.h"
 #include "harness/record/testing/small_plan.h"
 
+#include "harness/verdict/excuses.h"
+#include "harness/verdict/testing/decided.h"
+
 namespace ordeal::harness {
 namespace {
 
@@ -81,6 +84,10 @@ TEST(Liveness, IsNotClaimedOfAllNodesWhereOnlyAMajorityWasAwaitedAfterAFailedSte
   EXPECT_EQ(finding.summary, "a step failed");
 }
 
+checker::Finding after_excuses(const checker::Finding& failed, const RunStages& stages) {
+  return decided({violation_in(failed)}, {.excuses = excuses_of(plan_of_three(), {}, stages)}).findings.at(0);
+}
+
 TEST(Liveness, IsNotMissedOnAMachineThatDidNotBearTheNodes) {
   const checker::Event strained = machine_event({.wait = 400ms, .late = 1ms});
   struct Case {
@@ -97,7 +104,8 @@ TEST(Liveness, IsNotMissedOnAMachineThatDidNotBearTheNodes) {
     history.push_back(stage_event(stage::load_ended));
     history.insert(history.end(), static_cast<std::size_t>(c.after), strained);
     history.insert(history.end(), {recovered("n2", {}), stage_event(stage::ended)});
-    const checker::Finding finding = check_liveness(plan_of_three(), stages_of(history));
+    const checker::Finding finding =
+        after_excuses(check_liveness(plan_of_three(), stages_of(history)), stages_of(history));
     EXPECT_EQ(finding.verdict, c.verdict);
     EXPECT_EQ(finding.summary.starts_with("inconclusive because the machine was overloaded"),
               c.verdict == Verdict::not_exercised);
@@ -118,7 +126,7 @@ TEST(Steps, BlameNoOutageOnTheTargetIfTheMachineWasOverloadedDuringThatStep) {
   for (const auto& [position, verdict] : {std::pair(1, Verdict::unavailable), std::pair(2, Verdict::not_exercised)}) {
     checker::History history{stage_at(stage::load_began, 0s), passed, outage, stage_at(stage::load_ended, 100s)};
     history.insert(history.begin() + position, 6, machine_event({.wait = 400ms, .late = 1ms}));
-    EXPECT_EQ(check_steps(plan_of_three(), stages_of(history)).verdict, verdict);
+    EXPECT_EQ(after_excuses(check_steps(stages_of(history)), stages_of(history)).verdict, verdict);
   }
 }
 
@@ -151,8 +159,8 @@ TEST(Exits, AreHeldAgainstTheTargetOnlyWhenNobodyCausedThem) {
   const NodeExit killed{.node = "n1", .time = 3s, .expected = true, .status = "signal 9", .last_lines = {}};
   const NodeExit crashed{
       .node = "n2", .time = 4s, .expected = false, .status = "signal 6", .last_lines = {"Assertion", "bye"}};
-  EXPECT_EQ(check_exits({killed}).verdict, Verdict::valid);
-  const checker::Finding finding = check_exits({killed, crashed});
+  EXPECT_EQ(decided(crashes_among({killed}, {})).verdict, Verdict::valid);
+  const checker::Finding finding = decided(crashes_among({killed, crashed}, {})).findings.at(0);
   EXPECT_EQ(finding.verdict, Verdict::unavailable);
   EXPECT_EQ(finding.summary, "n2 exited unexpectedly after 4 s: signal 6: Assertion");
   EXPECT_EQ(finding.details.back(), "  | bye");
@@ -175,10 +183,7 @@ TEST(Exits, ByTheSignalThatCutTheRunShortAreHeldAgainstNobody) {
     if (interrupted > 0s) history.push_back(stage_at(stage::interrupted, interrupted));
     const RunStages stages = stages_of(history);
     EXPECT_EQ(stages.exits.at(0).expected, expected) << status;
-    std::vector<checker::Finding> findings(1);
-    findings[0].verdict = Verdict::invalid;
-    permit_data_loss(stages, findings);
-    EXPECT_EQ(findings[0].verdict, expected ? Verdict::unknown : Verdict::invalid) << findings[0].summary;
+    EXPECT_EQ(after_excuses({"set", Verdict::invalid}, stages).verdict, expected ? Verdict::unknown : Verdict::invalid);
   }
 }
 
@@ -198,19 +203,15 @@ TEST(Damage, ANodeThatRefusesToRunOnItNeedNotServe) {
   EXPECT_EQ(finding.verdict, Verdict::valid);
   EXPECT_EQ(finding.summary, "a linearizable read succeeded through 1 node within 1 s of healing");
   EXPECT_EQ(finding.details, std::vector<std::string>{"n2 is exempt: it refuses"});
-  EXPECT_EQ(stages.damaged, nemesis::Nodes{"n2"});
+  EXPECT_EQ(stages.damaged, (decltype(stages.damaged){{"n2", 0s}}));
 }
 
 TEST(Damage, OfAMajorityPermitsDataLossAndOfAMinorityDoesNot) {
   for (const bool majority : {false, true}) {
-    std::vector<checker::Finding> findings;
-    for (const Verdict verdict : {Verdict::invalid, Verdict::unavailable, Verdict::valid}) {
-      findings.push_back({.check = "set", .verdict = verdict, .summary = "7 is lost", .details = {}, .witness = {}});
-    }
-    permit_data_loss(stages_of({damaged({"n2"}, majority)}), findings);
-    EXPECT_EQ(findings[0].verdict, majority ? Verdict::unknown : Verdict::invalid);
-    EXPECT_EQ(findings[1].verdict, majority ? Verdict::unknown : Verdict::unavailable);
-    EXPECT_EQ(findings[2].verdict, Verdict::valid);
+    const RunStages stages = stages_of({damaged({"n2"}, majority)});
+    for (const Verdict verdict : {Verdict::invalid, Verdict::unavailable})
+      EXPECT_EQ(after_excuses({"set", verdict}, stages).verdict, majority ? Verdict::unknown : verdict);
+    EXPECT_EQ(after_excuses({"sanitizers", Verdict::invalid}, stages).verdict, Verdict::invalid);
   }
 }
 
@@ -218,12 +219,40 @@ TEST(Damage, ThatLeavesNothingPermitsDataLoss) {
   const nemesis::ScheduledFault fault{.id = 1, .at = 1s, .lasting = 1s, .fault = nemesis::CorruptFile{}};
   const nemesis::Evidence evidence{.effect = true, .counts = {{"folders_wiped", 1}}, .note = "n2: emptied"};
   const checker::Event wiped = fault_event(fault, "injected", {.nodes = {"n2"}}, evidence);
-  std::vector<checker::Finding> findings{
-      {.check = "set", .verdict = Verdict::invalid, .summary = "7 is lost", .details = {}, .witness = {}}};
-  permit_data_loss(stages_of({wiped}), findings);
-  EXPECT_EQ(findings[0].verdict, Verdict::unknown);
-  EXPECT_EQ(findings[0].summary,
-            "inconclusive because a node's data directory was wiped, including its votes: 7 is lost");
+  const checker::Finding finding = after_excuses({"set", Verdict::invalid, "7 is lost"}, stages_of({wiped}));
+  EXPECT_EQ(finding.verdict, Verdict::unknown);
+  EXPECT_EQ(finding.summary, "inconclusive because a node's data directory was wiped, including its votes: 7 is lost");
+}
+
+TEST(DeclaredExits, AreExpectedOnlyWhileTheirConditionHoldsAndSoonAfterIt) {
+  using enum ExitMessage::Condition;
+  const auto cut_off_n1 = [](const char* phase, std::chrono::seconds time) {
+    const nemesis::ScheduledFault partition{.id = 1, .fault = nemesis::Partition{}};
+    checker::Event event = fault_event(partition, phase, {.grudge = {{"n1", {"n2", "n3"}}}}, {.effect = true});
+    event.time = time;
+    return event;
+  };
+  const struct {
+    ExitMessage::Condition when;
+    const char *node, *message;
+    std::chrono::seconds time;
+    bool is_expected;
+  } table[] = {{no_quorum, "n1", "giving up", 12s, true},  {no_quorum, "n1", "giving up", 9s, false},
+               {no_quorum, "n2", "giving up", 12s, false}, {no_quorum, "n1", "giving up", 19s, true},  // TCP's backoff
+               {no_quorum, "n1", "giving up", 23s, false}, {no_quorum, "n1", "", 12s, false},
+               {fault, "n2", "giving up", 12s, true},      {fault, "n2", "giving up", 9s, false},
+               {always, "n2", "giving up", 9s, true},      {always, "n2", "another message", 9s, false}};
+  for (const auto& [when, node, message, time, is_expected] : table) {
+    Target target;
+    target.exit_messages = {{"giving up", when}};
+    DeclaredExits declared(target, plan_of_three(), 2s);
+    declared.observe(cut_off_n1("injected", 10s));
+    declared.observe(cut_off_n1("healed", 15s));
+    const NodeExit exit{node, time, /*expected=*/*message != '\0', "signal 6", {"FATAL exit"}, message};
+    EXPECT_EQ(decided(crashes_among({exit}, {}), {.excuses = declared.excuses()}).verdict,
+              is_expected ? Verdict::valid : Verdict::unavailable)
+        << node << " " << message << " " << time.count();
+  }
 }
 
 }  // namespace

@@ -46,7 +46,22 @@ void say_without_witness(const ViolationPlace& place, Finding& finding) {
       "check.time-limit in a plan");
 }
 
+std::string summary_of(const Witness& witness) {
+  const Operation refused{.call = &witness.call, .completion = &witness.completion, .outcome = witness.completion.type};
+  const std::string anomaly = anomaly_name(witness);
+  return fmt::format("{}not linearizable: {}{} (event {}) cannot be linearized", anomaly.empty() ? "" : anomaly + ", ",
+                     witness.call.key ? object_name(witness.call.key) + ", " : "", describe(refused),
+                     witness.completion.index);
+}
+
 }  // namespace
+
+void name_violation(Finding& finding, WitnessAnomaly anomaly) {
+  Witness& witness = finding.witness.value();
+  witness.anomaly = anomaly;
+  witness.explanation = explanation_of(witness);
+  finding.summary = summary_of(witness);
+}
 
 std::string object_name(const std::optional<std::string>& key) {
   return key ? "key " + *key : "the history";
@@ -73,10 +88,7 @@ void conclude_violation(EventSource& source, const LinearizableOptions& options,
         describe(refused), object_name(refused.call->key), place.event);
   } else {
     finding.verdict = Verdict::invalid;
-    finding.summary =
-        fmt::format("not linearizable: {}{} (event {}) cannot be linearized",
-                    refused.call->key ? object_name(refused.call->key) + ", " : "", describe(refused), place.event);
-    if (const std::string anomaly = named_anomaly(witness); !anomaly.empty()) finding.summary.insert(0, anomaly + ", ");
+    finding.summary = summary_of(witness);
     finding.details.push_back(witness.confirmed
                                   ? "confirmed by trying every order of the relevant operations"
                                   : "not double-checked: there are too many relevant operations to try every order");

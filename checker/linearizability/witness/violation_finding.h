@@ -20,4 +20,7 @@ std::string object_name(const std::optional<std::string>& key);
 void conclude_violation(EventSource& source, const LinearizableOptions& options, const ViolationPlace& place,
                         Finding& finding);
 
+// Composes the sentences of such a finding for an anomaly that the caller knows better than the search.
+void name_violation(Finding& finding, WitnessAnomaly anomaly);
+
 }  // namespace ordeal::checker

@@ -64,7 +64,10 @@ class WitnessMaker {
     witness.begins = where_it_begins(key_, core_);
     witness.blocks = contradicting_blocks(key_, position_, core_);
     witness.confirmed = confirmed(operations);
-    witness.explanation = explain(key_, position_, core_, witness);
+    Account account = explain(key_, position_, core_, witness);
+    witness.anomaly = account.anomaly;
+    witness.account = std::move(account.text);
+    witness.explanation = explanation_of(witness);
     return witness;
   }
 

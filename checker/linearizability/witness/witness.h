@@ -22,11 +22,16 @@ std::vector<LastState> last_states(KeyHistory& key, std::uint32_t position, std:
 // "the register could be 2 (process 7's write of 4 may still take effect); in that state, a read cannot return 0"
 std::string sentence(const LastState& state);
 
-// A paragraph for a person who has never seen the run. `witness` must be complete except for this explanation.
-std::string explain(const KeyHistory& key, std::uint32_t position, const Core& core, const Witness& witness);
+// What went wrong, for a person who has never seen the run. The text does not name the anomaly.
+struct Account {
+  WitnessAnomaly anomaly = WitnessAnomaly::unnamed;
+  std::string text{};
+};
+// `witness` must be complete except for this account.
+Account explain(const KeyHistory& key, std::uint32_t position, const Core& core, const Witness& witness);
 
-// The anomaly that explain() has named, such as "stale read"; empty: it established no specific one.
-std::string named_anomaly(const Witness& witness);
+std::string anomaly_name(const Witness& witness);    // "stale read"; empty: it is unnamed
+std::string explanation_of(const Witness& witness);  // from its anomaly and its account
 
 // Why the operations of a core begin in the middle of the history; empty: they do not.
 std::string where_it_begins(const KeyHistory& key, const Core& core);

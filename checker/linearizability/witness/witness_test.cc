@@ -36,7 +36,7 @@ TEST(Witness, SaysInWordsWhatIsWrong) {
        "0 invoke write 1; 0 ok write; 1 invoke write 2; 1 ok write; 2 invoke read; 2 ok read 1",
        "Stale read: process 2 read 1 (events 4 to 5), but process 1 had already overwritten that value with 2 before "
        "this read began. First, process 0's write of 1 (events 0 to 1) completed. Then process 1's write of 2 (events "
-       "2 to 3) began and completed. The stale read began after that, and no other operation could have restored 1 "
+       "2 to 3) began and completed. Process 2's read began after that, and no other operation could have restored 1 "
        "before it completed at event 5.",
        {"the register could be 2; in that state, a read cannot return 1"},
        "The value 1 must precede the value 2, because process 0's write of 1 completed (event 1) before process 1's "
@@ -49,7 +49,7 @@ TEST(Witness, SaysInWordsWhatIsWrong) {
        "ok read 1",
        "Stale read: process 2 read 1 (events 6 to 7), but process 2 had already observed the newer value 2 before this "
        "read began. First, process 0's write of 1 (invoked at event 0, indeterminate) took effect, as process 2's read "
-       "of 1 (events 2 to 3) shows. Then process 2's read of 2 (events 4 to 5) began and completed. The stale read "
+       "of 1 (events 2 to 3) shows. Then process 2's read of 2 (events 4 to 5) began and completed. Process 2's read "
        "began after that, and no other operation could have restored 1 before it completed at event 7.",
        {"the register could be 2; in that state, a read cannot return 1"},
        "The value 1 must precede the value 2, because process 2's read of 1 completed (event 3) before process 2's "
@@ -61,7 +61,7 @@ TEST(Witness, SaysInWordsWhatIsWrong) {
        "0 invoke write 1; 0 ok write; 2 invoke read; 2 ok read nil",
        "Stale read: process 2 read nil (events 2 to 3), but process 0 had already overwritten that value with 1 before "
        "this read began. The initial value was nil. Then process 0's write of 1 (events 0 to 1) began and completed. "
-       "The stale read began after that, and no other operation could have restored nil before it completed at event "
+       "Process 2's read began after that, and no other operation could have restored nil before it completed at event "
        "3.",
        {"the register could be 1; in that state, a read cannot return nil"},
        "The value nil comes first, because it is the initial value. But the value 1 must also precede the value nil, "
@@ -109,7 +109,7 @@ TEST(Witness, SaysInWordsWhatIsWrong) {
        "0 invoke write 1; 0 ok write; 1 invoke cas [1 2]; 1 ok cas; 2 invoke read; 2 ok read 1",
        "Stale read: process 2 read 1 (events 4 to 5), but process 1 had already overwritten that value with 2 before "
        "this read began. First, process 0's write of 1 (events 0 to 1) completed. Then process 1's cas from 1 to 2 "
-       "(events 2 to 3) began and completed. The stale read began after that, and no other operation could have "
+       "(events 2 to 3) began and completed. Process 2's read began after that, and no other operation could have "
        "restored 1 before it completed at event 5.",
        {"the register could be 2; in that state, a read cannot return 1"},
        "The value 1 must precede the value 2, because process 0's write of 1 completed (event 1) before process 1's "
@@ -193,7 +193,7 @@ TEST(Witness, SaysInWordsWhatIsWrong) {
        "0 invoke put 1; 0 ok put; 1 invoke delete; 1 ok delete; 2 invoke get; 2 ok get 1",
        "Stale read: process 2 read 1 (events 4 to 5), but process 1 had already deleted that value before this read "
        "began. First, process 0's put of 1 (events 0 to 1) completed. Then process 1's delete (events 2 to 3) began "
-       "and completed. The stale read began after that, and no other operation could have restored 1 before it "
+       "and completed. Process 2's read began after that, and no other operation could have restored 1 before it "
        "completed at event 5.",
        {"the value could be nil; in that state, a get cannot return 1"},
        "",
@@ -201,8 +201,9 @@ TEST(Witness, SaysInWordsWhatIsWrong) {
       {ModelName::kv,
        "0 invoke put 1; 0 ok put; 1 invoke get; 1 ok get nil",
        "Stale read: process 1 read nil (events 2 to 3), but process 0 had already overwritten that value with 1 before "
-       "this read began. The initial value was nil. Then process 0's put of 1 (events 0 to 1) began and completed. The "
-       "stale read began after that, and no other operation could have restored nil before it completed at event 3.",
+       "this read began. The initial value was nil. Then process 0's put of 1 (events 0 to 1) began and completed. "
+       "Process 1's read began after that, and no other operation could have restored nil before it completed at event "
+       "3.",
        {"the value could be 1; in that state, a get cannot return nil"},
        "The value nil comes first, because it is the initial value. But the value 1 must also precede the value nil, "
        "because process 0's put of 1 completed (event 1) before process 1's get of nil began (event 2). The two orders "

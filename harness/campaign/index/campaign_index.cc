@@ -13,7 +13,7 @@
 #include "checker/pipeline/check_kind.h"
 #include "harness/record/results/results_fields.h"
 #include "harness/spec/schema/config_error.h"
-#include "harness/verdict/diagnosis/symptom.h"
+#include "harness/verdict/command_check.h"
 
 namespace ordeal::harness {
 namespace {
@@ -75,6 +75,7 @@ constexpr const char* migrations[] = {
        ALTER TABLE run ADD COLUMN former_fingerprints TEXT NOT NULL DEFAULT '';)",
     R"(UPDATE run SET plan = 'random' WHERE plan IN ('drawn', 'varied');
        UPDATE campaign SET definition = replace(replace(definition, '; drawn ', '; random '), '; varied ', '; random ');)",
+    "ALTER TABLE run DROP COLUMN former_fingerprints;",
 };
 constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
 
@@ -111,6 +112,7 @@ std::vector<RunRow> runs_of(Statement rows) {
     if (run.failures.empty() && run.outcome == RunStatus::failed) {  // an earlier version has recorded it
       const auto verdict = run.verdict == "invalid" ? checker::Verdict::invalid : checker::Verdict::unavailable;
       run.failures = {{run.fingerprint, run.symptom, verdict, run.why}};
+      complete_stored(run.failures.front());
     }
     run.faults = kinds_in_column(faults);
     run.cause.needed_faults = kinds_in_column(needed);
@@ -156,19 +158,6 @@ void add_behaviors(Database& database, std::int64_t campaign, std::uint64_t run,
   }
 }
 
-// A known failure does not make up for a test that did not work, unless it has ended the test. Empty: no such case.
-std::string why_unexercised(const Results& results) {
-  using enum checker::CheckKind;
-  std::string why;
-  for (const checker::Finding& finding : results.findings) {
-    const checker::CheckKind kind = checker::check_kind(finding.check);
-    const bool ends_test = finding.verdict == checker::Verdict::invalid && (kind == steps || kind == commands);
-    if (ends_test || finding.verdict == checker::Verdict::unavailable) return "";
-    if (kind == exercised && finding.verdict != checker::Verdict::valid) why = "exercised: " + finding.summary;
-  }
-  return !results.failures.empty() && std::ranges::all_of(results.failures, &RunFailure::is_known) ? why : "";
-}
-
 }  // namespace
 
 void record_results(const Results& results, RunRow& run) {
@@ -181,8 +170,8 @@ void record_results(const Results& results, RunRow& run) {
   run.longest_stall_s = seconds(results.longest_stall);
   run.ok_operations = all_operations(results).ok;
   if (results.seen_online) run.first_verdict_s = seconds(results.seen_online->time - results.load_began);
-  run.failures = failures_in(results);
-  run.symptom = symptom_of(results);
+  run.failures = results.failures;
+  run.symptom = first_failure(results).symptom;
   if (run.symptom.empty()) return;
   for (const auto& [fault, counts] : results.faults) run.faults.insert(fault.substr(0, fault.find(' ')));
   const auto guess =
@@ -297,22 +286,18 @@ std::vector<AvoidedFeature> CampaignIndex::avoided(std::int64_t campaign) {
 
 void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std::optional<Results>& results,
                             const Behaviors& behaviors) {
-  std::set<std::string> fingerprints, former;
-  for (const RunFailure& failure : run.failures) {
-    fingerprints.insert(failure.fingerprint);
-    former.insert(failure.former_fingerprints.begin(), failure.former_fingerprints.end());
-  }
+  std::set<std::string> fingerprints;
+  for (const RunFailure& failure : run.failures) fingerprints.insert(failure.fingerprint);
   Transaction transaction(database_);
   database_.run(
       "INSERT INTO run (campaign, number, plan, workload, build, build_text, target, seed, started, outcome, verdict, "
       "fingerprint, why, folder, kept, bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, "
-      "symptom, faults, guess, failures, fingerprints, former_fingerprints) "
-      "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+      "symptom, faults, guess, failures, fingerprints) "
+      "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
       campaign, run.number, run.plan, run.workload, run.build, run.build_text, run.target, run.seed, run.started,
       run.outcome, run.verdict, run.fingerprint, run.why, run.folder, run.kept, run.bytes, run.load_s,
       run.longest_stall_s, run.first_verdict_s, run.ok_operations, run.symptom, kinds_column(run.faults),
-      run.cause.guess, run.failures.empty() ? "" : to_json_line(run.failures), kinds_column(fingerprints),
-      kinds_column(former));
+      run.cause.guess, run.failures.empty() ? "" : to_json_line(run.failures), kinds_column(fingerprints));
   const std::int64_t id = database_.last_id();
   add_behaviors(database_, campaign, run.number, behaviors);
   const auto cover = [&](Covered kind, const std::string& what, std::uint64_t times, std::uint64_t with_effect) {
@@ -324,7 +309,10 @@ void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std:
     for (const auto& [f, counts] : results->operations) {
       cover(Covered::operations, f, counts.ok + counts.fail + counts.info, counts.ok);
     }
-    if (const std::string why = why_unexercised(*results); !why.empty()) cover(Covered::unexercised, why, 1, 0);
+    if (!results->unverified.empty())
+      cover(Covered::unverified, results->unverified, 1, results->tested_nothing ? 0 : 1);
+    for (const std::string& command : results->undecided_commands)
+      cover(Covered::undecided_commands, std::string(command_point_prefix) + command, 1, 0);
     for (const std::string& feature : results->missing) cover(Covered::missing, feature, 1, 0);
     for (const CoveragePoint& seen : results->coverage.situations) {
       if (seen.visible) cover(Covered::situations, seen.name, seen.times, seen.times > 0 ? 1 : 0);
@@ -352,8 +340,7 @@ void CampaignIndex::add_runs_of(const std::filesystem::path& store, const Campai
   constexpr const char* same =
       "number, plan, workload, build, build_text, target, seed, started, outcome, verdict, fingerprint, why, kept, "
       "bytes, load_s, longest_stall_s, first_verdict_s, ok_operations, replays, replays_failed, shrunk, shrunk_to, "
-      "symptom, faults, was_tested, needs, needed_faults, guess, repeatability, failures, fingerprints, "
-      "former_fingerprints";
+      "symptom, faults, was_tested, needs, needed_faults, guess, repeatability, failures, fingerprints";
   database_.run(fmt::format("INSERT INTO main.run (campaign, folder, {0}) "
                             "SELECT ?, ? || substr(folder, length(?) + 1), {0} FROM other.run WHERE campaign = ? "
                             "AND number NOT IN (SELECT number FROM main.run WHERE campaign = ?) ORDER BY number",
@@ -431,7 +418,7 @@ std::vector<CampaignTally> CampaignIndex::tallies(int most) {
   std::vector<CampaignTally> tallies;
   for (const CampaignRow& campaign : nights("", most)) {
     CampaignTally tally{.campaign = campaign,
-                        .has_problems = !problems(campaign.id).empty() || !untested(campaign.id).empty()};
+                        .has_problems = !problems(campaign.id).empty() || !untested(campaign.id, true).empty()};
     Statement sums = database_.prepare(
         "SELECT sum(outcome = 0), sum(outcome = 1), sum(outcome = 2), sum(outcome = 3) FROM run WHERE campaign = ?",
         campaign.id);
@@ -479,19 +466,14 @@ std::vector<BuildCoverage> CampaignIndex::code_coverage(std::int64_t campaign) {
 
 std::vector<SeenFailure> CampaignIndex::failures_seen(const std::string& campaign_name) {
   Statement rows = database_.prepare(
-      "SELECT fingerprint || ' ' || fingerprints, former_fingerprints, min(CASE WHEN name = ? THEN campaign END), "
-      "max(run.started) FROM run JOIN campaign ON campaign.id = run.campaign WHERE fingerprint != '' GROUP BY 1, 2 "
-      "ORDER BY 3 NULLS LAST",
+      "SELECT fingerprint || ' ' || fingerprints, min(CASE WHEN name = ? THEN campaign END), max(run.started) "
+      "FROM run JOIN campaign ON campaign.id = run.campaign WHERE fingerprint != '' GROUP BY 1 ORDER BY 2 NULLS LAST",
       campaign_name);
-  std::map<std::pair<std::string, bool>, SeenFailure> seen;
-  std::string own, former;
-  for (SeenFailure row; rows.next(own, former, row.first_campaign, row.last_seen);) {
-    for (const bool is_former : {false, true}) {
-      for (const std::string& name : kinds_in_column(is_former ? former : own)) {
-        SeenFailure& one =
-            seen.try_emplace({name, is_former}, SeenFailure{name, row.first_campaign, "", is_former}).first->second;
-        one.last_seen = std::max(one.last_seen, row.last_seen);
-      }
+  std::map<std::string, SeenFailure> seen;
+  for (SeenFailure row; rows.next(row.fingerprint, row.first_campaign, row.last_seen);) {
+    for (const std::string& name : kinds_in_column(row.fingerprint)) {
+      SeenFailure& one = seen.try_emplace(name, SeenFailure{name, row.first_campaign, ""}).first->second;
+      one.last_seen = std::max(one.last_seen, row.last_seen);
     }
   }
   std::vector<SeenFailure> all;
@@ -499,19 +481,26 @@ std::vector<SeenFailure> CampaignIndex::failures_seen(const std::string& campaig
   return all;
 }
 
-std::vector<UntestedPart> CampaignIndex::untested(std::int64_t campaign) {
+std::vector<UntestedPart> CampaignIndex::untested(std::int64_t campaign, bool failures_are_known) {
   constexpr int fair_number = 3;
   // The row of a fault begins with its kind. SQLite takes `why` from the row that has the maximum.
   return database_
       .prepare(
           "WITH tried AS (SELECT id, plan, build, number, iif(what IS NULL, outcome, ?3) AS outcome, "
-          "ifnull(what, why) AS why FROM run LEFT JOIN coverage ON run = id AND kind = ?5 WHERE campaign = ?1) "
+          "ifnull(what, why) AS why, outcome < ?3 AS has_verdict, with_effect = 0 AS tested_nothing "
+          "FROM run LEFT JOIN coverage ON run = id AND kind = ?5 AND ?6 WHERE campaign = ?1), "
+          "succeeded AS (SELECT DISTINCT build, what FROM tried JOIN coverage ON run = id AND kind = ?8 AND times > 0) "
           "SELECT part, build, sum(outcome = ?3), why, max(number) FROM ("
-          "SELECT 'of ' || plan AS part, build, number, outcome, why FROM tried UNION "
-          "SELECT 'with ' || substr(what, 1, instr(what || ' ', ' ') - 1) || ' faults', build, number, outcome, why "
-          "FROM tried JOIN coverage ON run = id AND kind = ?2) "
-          "GROUP BY part, build HAVING sum(outcome < ?3) = 0 AND sum(outcome = ?3) >= ?4",
-          campaign, Covered::faults, RunStatus::inconclusive, fair_number, Covered::unexercised)
+          "SELECT 'of ' || plan AS part, build, number, outcome, why, ?4 AS fair FROM tried UNION "
+          "SELECT 'with ' || substr(what, 1, instr(what || ' ', ' ') - 1) || ' faults', build, number, outcome, why, "
+          "?4 "
+          "FROM tried JOIN coverage ON run = id AND kind = ?2 UNION "
+          "SELECT 'with ' || what, build, number, outcome, why, 1 FROM tried JOIN coverage ON run = id AND kind = ?7 "
+          "WHERE (build, what) NOT IN succeeded UNION "
+          "SELECT '', build, number, iif(tested_nothing, ?3, 0), why, 1 FROM tried WHERE has_verdict) "
+          "GROUP BY part, build HAVING sum(outcome < ?3) = 0 AND sum(outcome = ?3) >= fair",
+          campaign, Covered::faults, RunStatus::inconclusive, fair_number, Covered::unverified, failures_are_known,
+          Covered::undecided_commands, Covered::situations)
       .rows(&UntestedPart::name, &UntestedPart::build, &UntestedPart::runs, &UntestedPart::why);
 }
 

@@ -109,7 +109,8 @@ enum class Covered : std::uint8_t {
   situations = 2,
   situations_under_faults = 3,
   missing = 4,
-  unexercised = 5  // why a run that had only known failures tested nothing
+  unverified = 5,         // see Results; without effect if the run tested nothing
+  undecided_commands = 6  // by the name of their coverage point
 };
 
 // How often something occurred during a night. `with_effect` counts, of an operation, how often it returned ok; of a
@@ -156,12 +157,12 @@ struct SeenFailure {
   std::string fingerprint;
   std::int64_t first_campaign = 0;  // among those of the given name; 0: none of them saw it
   std::string last_seen;            // by any campaign; UTC, ISO 8601
-  bool is_former = false;           // see RunFailure
 };
 
-// An entry of a campaign, or a kind of fault, that had a fair number of runs on a build, and none with a verdict.
+// An entry of a campaign, a kind of fault or a test command that had a fair number of runs on a build, and none with a
+// verdict. A run that proves nothing besides its known failures has no verdict.
 struct UntestedPart {
-  std::string name{};  // "of storm", "with power-failure faults"
+  std::string name{};  // "of storm", "with power-failure faults"; empty: the whole build
   std::string build{};
   std::uint64_t runs = 0;
   std::string why{};  // of the last run
@@ -214,7 +215,7 @@ class CampaignIndex {
   std::vector<RunRow> find_runs(const RunFilter& filter, int most);  // the run that ended last comes first
   std::vector<CampaignTally> tallies(int most);                      // of the newest campaigns, the newest first
 
-  std::vector<UntestedPart> untested(std::int64_t campaign);
+  std::vector<UntestedPart> untested(std::int64_t campaign, bool failures_are_known);
   std::vector<CoverageRow> coverage(std::int64_t campaign, Covered what);
   std::vector<FirstSeen> behaviors(std::int64_t campaign, BehaviorKind kind);  // ordered by run
   void set_code_coverage(std::int64_t campaign, const BuildCoverage& build);

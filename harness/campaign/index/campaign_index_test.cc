@@ -76,7 +76,6 @@ TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
           "ALTER TABLE run DROP COLUMN was_tested; ALTER TABLE run DROP COLUMN needs; "
           "ALTER TABLE run DROP COLUMN needed_faults; ALTER TABLE run DROP COLUMN repeatability; "
           "ALTER TABLE run DROP COLUMN failures; ALTER TABLE run DROP COLUMN fingerprints; "
-          "ALTER TABLE run DROP COLUMN former_fingerprints; "
           "DROP TABLE avoided; DROP TABLE behavior; DROP TABLE code_coverage; PRAGMA user_version = 1");
   CampaignIndex index(folder_.path());
   EXPECT_EQ(index.runs(1).at(0).plan, "swarm");
@@ -84,6 +83,20 @@ TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
   EXPECT_THAT(summarize_campaign(index, index.campaign(1).value(), {}, "2026-12-18").curves, testing::IsEmpty());
   index.add_run(1, run(2, RunStatus::passed), results, {{.text = "elected"}});
   EXPECT_EQ(index.behaviors(1, BehaviorKind::log_template).at(0).run, 2U);
+}
+
+TEST_F(CampaignIndexTest, OfAnEarlierVersionCallsTheScenariosDrawnAndVariedRandom) {
+  {
+    CampaignIndex index(folder_.path());
+    index.add_run(begin(index, "2026-12-18T05:00:00Z"), run(1, RunStatus::passed), {});
+  }
+  Database(folder_.path() / "campaigns.sqlite")
+      .run_all(
+          "UPDATE run SET plan = 'varied'; UPDATE campaign SET definition = 'builds 1; seeds []; drawn 1 0'; "
+          "ALTER TABLE run ADD COLUMN former_fingerprints TEXT; PRAGMA user_version = 9");
+  CampaignIndex index(folder_.path());
+  EXPECT_EQ(index.runs(1).at(0).plan, "random");
+  EXPECT_EQ(index.campaign(1)->definition, "builds 1; seeds []; random 1 0");
 }
 
 TEST_F(CampaignIndexTest, CountsTheRunsThatReachedEachObservableCoveragePoint) {
@@ -161,8 +174,8 @@ TEST_F(CampaignIndexTest, ANightPutsNewFailuresFirstAndKnownOnesAside) {
   EXPECT_TRUE(contains(to_json(night), R"({"plan":"swarm","build":"main","failed":3,"passed":0,"inconclusive":1})"));
   EXPECT_TRUE(contains(to_markdown(night, ""), plan_table(night.plans).text()));
   EXPECT_TRUE(contains(to_html(night), plan_table(night.plans).html().str()));
-  ASSERT_EQ(night.long_not_seen.size(), 1U);
-  EXPECT_EQ(night.long_not_seen[0].failure, "never/seen");
+  ASSERT_EQ(night.unused_known.size(), 1U);
+  EXPECT_EQ(night.unused_known[0].entry.failure, "never/seen");
   EXPECT_EQ(night.trend.size(), 3U) << "two builds tonight, one the night before";
 
   const std::string page = to_html(night);
@@ -171,7 +184,7 @@ TEST_F(CampaignIndexTest, ANightPutsNewFailuresFirstAndKnownOnesAside) {
   EXPECT_TRUE(contains(page, "href=\"00006/report.html\""));
   EXPECT_TRUE(contains(to_junit(night), "failures=\"2\" errors=\"0\" skipped=\"1\""));
   EXPECT_TRUE(contains(to_json(night), "\"new_failures\":2"));
-  EXPECT_TRUE(contains(to_markdown(night, "store/f"), "- new `quite/new`, 1 run"));
+  EXPECT_TRUE(contains(to_markdown(night, "store/f"), "- new `quite`, 1 run"));
 }
 
 // Several campaigns of a project often share one list of known failures.
@@ -197,7 +210,7 @@ TEST_F(CampaignIndexTest, AKnownFailureIsLongNotSeenWhenNoCampaignOfAMonthSawIt)
     const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
     const CampaignSummary night =
         summarize_campaign(index, index.campaign(id).value(), {{.failure = "known/one"}}, "2026-12-18");
-    EXPECT_EQ(night.long_not_seen.size(), long_not_seen ? 1U : 0U) << first_night << " " << seen_by;
+    EXPECT_EQ(night.unused_known.at(0).is_long_unused, long_not_seen) << first_night << " " << seen_by;
   }
 }
 

@@ -16,7 +16,6 @@
 #include "harness/campaign/summary/regressions.h"
 #include "harness/campaign/sweep/campaign_sweeps.h"
 #include "harness/text/escape.h"
-#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -121,14 +120,11 @@ void sort_out_known(const std::vector<KnownFailure>& known, const std::string& t
                     CampaignSummary& night) {
   const std::vector<SeenFailure> seen = index.failures_seen(night.campaign.name);
   for (FailureGroup& group : night.failures) {
-    if (const KnownFailure* found = find_known(known, group.runs.front().failures.front(), today)) {
+    if (const KnownFailure* found = find_known(known, group.runs.front().failures.front(), today))
       group.link = found->link;
-      if (!fingerprint_matches(found->failure, group.fingerprint)) group.outdated_entry = found->failure;
-    }
     group.seen_before = std::ranges::all_of(group.runs, [&](const RunRow& run) {
       return std::ranges::any_of(seen, [&](const SeenFailure& one) {
-        return !one.is_former && one.first_campaign != night.campaign.id &&
-               is_listed_as(one.fingerprint, run.failures.front());
+        return one.first_campaign != night.campaign.id && one.fingerprint == run.fingerprint;
       });
     });
   }
@@ -142,10 +138,13 @@ void sort_out_known(const std::vector<KnownFailure>& known, const std::string& t
     const bool lately = std::ranges::any_of(seen, [&](const SeenFailure& failure) {
       return fingerprint_matches(one.failure, failure.fingerprint) && failure.last_seen >= long_ago;
     });
+    const auto is_listed = [&](const FailureGroup& group) {
+      return fingerprint_matches(one.failure, group.fingerprint);
+    };
     if (!one.until.empty() && today > one.until) {
       night.expired.push_back(one);
-    } else if (!lately && looked_for_long) {
-      night.long_not_seen.push_back(one);
+    } else if (std::ranges::none_of(night.failures, is_listed)) {
+      night.unused_known.push_back({one, !lately && looked_for_long});
     }
   }
 }
@@ -209,7 +208,7 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
              "the runs tested different builds: {} differs between the shards, or changed during the campaign", name)});
   }
   night.plans = tally_plans(runs);
-  night.untested = index.untested(campaign.id);
+  night.untested = index.untested(campaign.id, /*failures_are_known=*/night.new_failures() == 0);
   for (const std::string& entry : entries_in(night.campaign.definition)) {
     const bool has_run = source_named(entry).is_sweep || std::ranges::count(night.plans, entry, &PlanTally::plan) > 0;
     if (!has_run && night.campaign.shards.size() == night.campaign.shard_count) night.never_run.push_back(entry);

@@ -52,6 +52,12 @@ struct SweepPage {
   std::string file, headline;
 };
 
+// An entry of the `known` file that is in force, but matches no failure of the campaign.
+struct UnusedEntry {
+  KnownFailure entry{};
+  bool is_long_unused = false;  // no campaign of the last 30 days has had such a failure
+};
+
 struct CampaignSummary {
   CampaignRow campaign{};
   int passed = 0, failed = 0, silent = 0;
@@ -65,8 +71,8 @@ struct CampaignSummary {
   std::vector<CampaignCoveragePoint> situations{};  // those that the target shows
   std::uint64_t situations_a_minute = 0;            // of the campaign's time, however many runs shared it
   std::vector<TrendRow> trend{};                    // the newest night first
-  std::vector<KnownFailure> long_not_seen{};        // known failures that did not occur in the last month
-  std::vector<KnownFailure> expired{};              // known failures that count as new again
+  std::vector<UnusedEntry> unused_known{};
+  std::vector<KnownFailure> expired{};  // known failures that count as new again
   std::vector<RunRow> harness_failures{};
   std::vector<std::string> inconclusive_builds{};  // builds that have runs, none of which passed or failed
   std::vector<Problem> recorded_problems{};        // outcome_of() adds those that follow from the runs

@@ -8,8 +8,6 @@
 #include <map>
 #include <tuple>
 
-#include "harness/verdict/diagnosis/symptom.h"
-
 namespace ordeal::harness {
 namespace {
 
@@ -26,18 +24,17 @@ std::size_t faults_needed_by(const RunRow& run) {
 }
 
 std::string group_name(const RunRow& run, const std::vector<RunRow>& explained) {
-  if (run.symptom.empty()) return run.fingerprint;  // an older version recorded it
-  const std::string anomaly = anomaly_of_symptom(run.symptom);
-  if (anomaly != inconsistency_anomaly && anomaly != outage_symptom) return run.symptom;
+  const RunFailure& failure = run.failures.front();
+  if (failure.kind != FailureKind::inconsistency && failure.kind != FailureKind::outage) return failure.symptom;
   for (const RunRow& example : explained) {
     const std::set<std::string>& needed = example.cause.needed_faults;
     const auto is_missing = [&](const std::string& kind) { return !may_need(run, kind); };
-    if (example.build == run.build && anomaly_of_symptom(example.symptom) == anomaly &&
+    if (example.build == run.build && example.failures.front().kind == failure.kind &&
         std::ranges::none_of(needed, is_missing))
-      return fmt::format("{}, needs {}", anomaly,
+      return fmt::format("{}, needs {}", failure.family(),
                          needed.contains(no_fault_needed) ? "no fault" : fmt::to_string(fmt::join(needed, " and ")));
   }
-  return run.symptom;
+  return failure.symptom;
 }
 
 std::vector<RunRow> rows_by_failure(const RunRow& run) {
@@ -82,7 +79,7 @@ std::vector<FailureGroup> group_failures(const std::vector<RunRow>& runs,
     for (const RunRow& row : rows_by_failure(run)) {
       const bool known = is_known(row.failures.front());
       std::string name = known ? row.fingerprint : group_name(row, explained);
-      if (!known && anomaly_of_symptom(row.symptom) == inconsistency_anomaly)
+      if (!known && row.failures.front().kind == FailureKind::inconsistency)
         name = of_inconsistencies = of_inconsistencies.empty() ? name : of_inconsistencies;
       members[{known, name}].push_back(row);
     }

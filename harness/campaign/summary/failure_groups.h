@@ -27,15 +27,14 @@ struct FailureGroup {
   std::string link{};        // only for a known failure
   bool seen_before = false;  // an earlier campaign had all of its fingerprints
   std::string name{};
-  std::string bisect{};          // the command that finds the commit (regressions.h); empty: there is none
-  std::string outdated_entry{};  // of the `known` file, if it matches only a former fingerprint
+  std::string bisect{};  // the command that finds the commit (regressions.h); empty: there is none
 
   std::uint64_t run_count() const;
 };
 
 bool is_shrunk(const RunRow& run);  // and the file is still there
 
-// Leaves `link`, `seen_before`, `bisect` and `outdated_entry` to the caller.
+// Leaves `link`, `seen_before` and `bisect` to the caller.
 std::vector<FailureGroup> group_failures(const std::vector<RunRow>& runs,
                                          const std::function<bool(const RunFailure&)>& is_known);
 

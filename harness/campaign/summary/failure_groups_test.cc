@@ -10,12 +10,14 @@ using Sizes = std::map<std::string, std::size_t>;
 
 RunRow failure_with(const std::string& symptom, const std::set<std::string>& faults,
                     const std::set<std::string>& needed = {}) {
+  RunFailure failure{symptom + "/" + *faults.begin(), symptom};
+  complete_stored(failure);
   return {.outcome = RunStatus::failed,
-          .fingerprint = symptom + "/" + *faults.begin(),
+          .fingerprint = failure.fingerprint,
           .symptom = symptom,
           .faults = faults,
           .cause = {.needed_faults = needed},
-          .failures = {{symptom + "/" + *faults.begin(), symptom}}};
+          .failures = {failure}};
 }
 
 Sizes group_sizes(const std::vector<RunRow>& runs, const std::string& known = "") {
@@ -30,6 +32,7 @@ TEST(FailureGroups, HoldEachFailureOfARunButItsNewInconsistenciesTogether) {
   RunRow run = failure_with("set/lost", {"kill"});
   run.failures.insert(run.failures.end(),
                       {{"status/states-differ/kill", "status/states-differ"}, {"exits/abort/kill", "crash/abort"}});
+  for (RunFailure& failure : run.failures) complete_stored(failure);
   EXPECT_EQ(group_sizes({run}), (Sizes{{"set/lost", 2}, {"crash/abort", 1}}));
   EXPECT_EQ(group_sizes({run}, "set/lost/kill"),
             (Sizes{{"set/lost/kill", 1}, {"status/states-differ", 1}, {"crash/abort", 1}}));

@@ -46,8 +46,9 @@ const Shape& known_failures_shape() {
 
 const KnownFailure* find_known(const std::vector<KnownFailure>& known, const RunFailure& failure,
                                std::string_view today) {
-  const auto found = std::ranges::find_if(
-      known, [&](const KnownFailure& one) { return is_in_force(one, today) && is_listed_as(one.failure, failure); });
+  const auto found = std::ranges::find_if(known, [&](const KnownFailure& one) {
+    return is_in_force(one, today) && fingerprint_matches(one.failure, failure.fingerprint);
+  });
   return found == known.end() ? nullptr : &*found;
 }
 

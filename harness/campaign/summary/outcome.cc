@@ -64,7 +64,12 @@ CampaignOutcome outcome_of(const CampaignSummary& night) {
     }
     for (const UntestedPart& part : night.untested) {
       if (std::ranges::count(night.inconclusive_builds, part.build) > 0) continue;
-      const std::string subject = "runs " + part.name + (night.builds.size() > 1 ? " on build " + part.build : "");
+      const bool is_implied = !part.name.empty() && std::ranges::any_of(night.untested, [&](const UntestedPart& other) {
+        return other.name.empty() && other.build == part.build;
+      });
+      if (is_implied) continue;
+      const std::string subject = (part.name.empty() ? "runs" : "runs " + part.name) +
+                                  (night.builds.size() > 1 ? " on build " + part.build : "");
       problems.push_back({.kind = ProblemKind::inconclusive,
                           .subject = subject,
                           .text = fmt::format("none of the {} {} was conclusive: {}", part.runs, subject, part.why)});

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "harness/spec/schema/shell_word.h"
-#include "harness/verdict/diagnosis/fingerprint.h"
 
 namespace ordeal::harness {
 namespace {
@@ -13,11 +12,7 @@ namespace {
 const GitBuild* last_good_build(const RunRow& run, const GitBuild& bad, const std::vector<TestedCommit>& tested) {
   std::set<std::string> failing{bad.commit};
   for (const TestedCommit& one : tested) {
-    const auto is_same = [&](const std::string& fingerprint) {
-      return equal_except_for_fault(fingerprint, run.fingerprint) ||
-             (!run.failures.empty() && is_listed_as(fingerprint, run.failures.front()));
-    };
-    if (std::ranges::any_of(one.fingerprints, is_same)) failing.insert(one.build.commit);
+    if (one.failures.contains(run.failures.front().without_fault())) failing.insert(one.build.commit);
   }
   const GitBuild* other_build = nullptr;
   for (const TestedCommit& one : tested) {
@@ -36,8 +31,7 @@ TestedCommit tested_commit(const GitBuild& build, const std::vector<RunRow>& run
   for (const RunRow& run : runs_of_campaign) {
     if (run.build != build.name) continue;
     if (run.outcome == RunStatus::passed) tested.passed_plans.insert(run.plan);
-    if (run.outcome == RunStatus::failed) tested.fingerprints.insert(run.fingerprint);
-    for (const RunFailure& failure : run.failures) tested.fingerprints.insert(failure.fingerprint);
+    for (const RunFailure& failure : run.failures) tested.failures.insert(failure.without_fault());
   }
   return tested;
 }

@@ -14,7 +14,8 @@ namespace ordeal::harness {
 // What one campaign saw of one build from Git.
 struct TestedCommit {
   GitBuild build{};
-  std::set<std::string> passed_plans{}, fingerprints{};
+  std::set<std::string> passed_plans{};
+  std::set<std::string> failures{};  // without their faults
 };
 
 TestedCommit tested_commit(const GitBuild& build, const std::vector<RunRow>& runs_of_campaign);

@@ -6,16 +6,20 @@ namespace ordeal::harness {
 namespace {
 
 TEST(SuggestedBisect, StartsAtTheNewestCommitThatPassedThePlanAndNeverShowedTheFailure) {
-  const RunRow failed{.plan = "p", .build = "main", .fingerprint = "set/lost/links", .folder = "1", .kept = Kept::all};
+  const RunRow failed{.plan = "p",
+                      .build = "main",
+                      .folder = "1",
+                      .kept = Kept::all,
+                      .failures = {named_failure("set", "lost", "links", checker::Verdict::invalid)}};
   const GitBuild a{"main", "/r", "a"}, b{"main", "/r", "b"}, bad{"main", "/r", "c"}, stable{"stable", "/r", "s"};
   const struct {
     std::vector<TestedCommit> tested;
     std::string good;
   } table[] = {
       {{{b, {"p"}}, {a, {"p"}}}, "b"},
-      {{{b, {"p"}, {"exits/x/nodes"}}}, "b"},
+      {{{b, {"p"}, {"exits/x"}}}, "b"},
       {{{b, {"q"}}, {a, {"p"}}}, "a"},
-      {{{b, {"p"}}, {b, {}, {"set/lost/nodes"}}, {a, {"p"}}}, "a"},
+      {{{b, {"p"}}, {b, {}, {"set/lost"}}, {a, {"p"}}}, "a"},
       {{{stable, {"p"}}, {a, {"p"}}}, "a"},
       {{{stable, {"p"}}}, "s"},
       {{{bad, {"p"}}}, ""},

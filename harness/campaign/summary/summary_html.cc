@@ -52,7 +52,6 @@ Markup failure_part(const FailureGroup& group, const char* run_page) {
   return render("campaign.html#failure", {{"style", group.is_known ? "unknown" : "invalid"},
                                           {"status", status_of(group)},
                                           {"bisect", group.bisect},
-                                          {"outdated_entry", group.outdated_entry},
                                           {"name", group.name},
                                           {"why", elided(best.why, 2000)},
                                           {"count", counted(group.run_count(), "run")},
@@ -190,7 +189,8 @@ Markup to_sections(const CampaignSummary& night, const char* run_page) {
   Markup problems, failures, not_seen, expired;
   for (const Problem& problem : outcome.problems) problems += named_item(problem_name(problem.kind), problem.text);
   for (const FailureGroup& group : night.failures) failures += failure_part(group, run_page);
-  for (const KnownFailure& known : night.long_not_seen) not_seen += named_item(known.failure, known.link);
+  for (const auto& [known, is_long_unused] : night.unused_known)
+    not_seen += named_item(known.failure + (is_long_unused ? ", for 30 days" : ""), known.link);
   for (const KnownFailure& known : night.expired) expired += named_item(known.failure, known.link);
   return render("campaign.html#campaign",
                 {{"style", header_class(night, outcome.code)},

@@ -231,10 +231,6 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
     text += fmt::format("\n- {} {}, {}: {}\n", status_of(group), code(group.name), counted(group.run_count(), "run"),
                         code(best.why));
     if (!group.link.empty()) text += fmt::format("  - {}\n", plain_or_code(group.link, ":/.-#?="));
-    if (!group.outdated_entry.empty()) {
-      text += fmt::format("  - replace the entry {} with this fingerprint, since it may also match other failures\n",
-                          code(group.outdated_entry));
-    }
     if (!best.cause.needs.empty())
       text += fmt::format("  - needs, by experiment: {}\n", plain_or_code(best.cause.needs, " ,;:-()"));
     if (!best.cause.guess.empty()) text += fmt::format("  - guess: {}\n", plain_or_code(best.cause.guess, " ,.'"));
@@ -263,9 +259,9 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
     const std::string names = elided(fmt::to_string(fmt::join(night.never_run, ", ")), 300);
     text += fmt::format("\n- never ran: {}\n", plain_or_code(names, " ,-"));
   }
-  for (const KnownFailure& one : night.long_not_seen) {
-    text += fmt::format("\n- known failure that has not occurred for 30 days: {}\n", code(one.failure));
-  }
+  for (const UnusedEntry& one : night.unused_known)
+    text += fmt::format("\n- unused entry of the known failures: {}{}\n", code(one.entry.failure),
+                        one.is_long_unused ? ", for 30 days" : "");
   text += coverage_markdown(night);
   if (!folder.empty()) text += fmt::format("\nFull report: {}\n", code(folder + "/campaign.html"));
   return night.next_command.empty() ? text : text + fmt::format("\nNext: {}\n", code(night.next_command));
@@ -317,6 +313,8 @@ std::string to_json(const CampaignSummary& night) {
   json::array sweeps;
   for (const SweepPage& page : night.sweeps)
     sweeps.push_back({{"headline", valid_utf8(page.headline)}, {"page", valid_utf8(page.file)}});
+  json::array unused_known;
+  for (const UnusedEntry& one : night.unused_known) unused_known.emplace_back(valid_utf8(one.entry.failure));
   const JsonWriter encode;
   const json::value all{{"campaign", valid_utf8(night.campaign.name)},
                         {"outcome", std::string(outcome_name(outcome.code))},
@@ -325,6 +323,7 @@ std::string to_json(const CampaignSummary& night) {
                         {"never_worked", encode(never_worked(night))},
                         {"missing", encode(night.missing)},
                         {"never_run", encode(night.never_run)},
+                        {"unused_known", std::move(unused_known)},
                         {"needs_more_time", needs_more_time(night)},
                         {"problems", std::move(problems)},
                         {"started", night.campaign.started},

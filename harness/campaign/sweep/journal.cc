@@ -9,7 +9,6 @@
 #include "harness/record/directory/points_file.h"
 #include "harness/record/results/results_fields.h"
 #include "harness/text/terminal_text.h"
-#include "harness/verdict/diagnosis/symptom.h"
 #include "os/log.h"
 
 namespace ordeal::harness {

@@ -2,6 +2,7 @@
 """Tests the output of `ordeal schema` with a standard validator. Usage: schema_test.py ORDEAL"""
 import importlib
 import json
+import re
 import subprocess
 import sys
 import tempfile
@@ -74,6 +75,11 @@ def validator(kind: str) -> Any:
     schema = json.loads(ordeal("schema", kind))
     jsonschema.Draft7Validator.check_schema(schema)
     return jsonschema.Draft7Validator(schema)
+
+
+def spellings(text: str) -> list[Any]:
+    """The documents with the first and with the second part of each <a|b>."""
+    return [yaml.safe_load(re.sub(r"<([^|]*)\|([^>]*)>", part, text)) for part in (r"\1", r"\2")]
 
 
 class Schemas(unittest.TestCase):

@@ -106,7 +106,7 @@ TEST(NodeEnds, AServerThatWasRemovedWhileItWasDownMayEndWhenItLearnsOfThat) {
   FakeCluster cluster(loopback_nodes(1));
   cluster.start();
   cluster.kill_as_announced("n1");
-  cluster.processes->expect_removal("n1");
+  cluster.processes->expect_removal("n1", /*was_rejected=*/false);
   cluster.start_again("n1");
   cluster.tell("n1", "/exit/2");
   EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "exit status 2");

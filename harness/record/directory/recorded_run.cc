@@ -62,8 +62,8 @@ RecordedRun read_recorded_run(const RunDirectory& directory) {
   if (fs::exists(directory.results())) {
     run.results = results_in(directory);
     run.build = run.results->build;
-    const bool is_crash =
-        has_crashed && run.results->other_fingerprints.empty() && run.results->fingerprint.starts_with("exits/");
+    const bool is_crash = has_crashed && run.results->failures.size() == 1 &&
+                          first_failure(*run.results).is_of(checker::CheckKind::exits);
     const std::uint64_t line = is_crash ? static_cast<std::uint64_t>(line_at_crash) : run.results->last_step_line;
     if (line > 0 && (run.has_failed() || run.results->verdict == checker::Verdict::valid)) drop_steps_after(line, run);
   }

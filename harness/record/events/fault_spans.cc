@@ -122,6 +122,8 @@ void learn(FaultSpan& span, const Value& value) {
   // The last event tells of the whole time; without a note there is nothing more to say.
   const std::string note = field_text(value, "note");
   if (!note.empty() || value.find("effect") != nullptr) span.note = note;
+  if (constexpr std::string_view started = "started "; span.kind == "action" && note.starts_with(started))
+    span.action = note.substr(started.size());
   if (const Value* lost = value.find("lost")) {
     span.losses = losses_of(*lost);
   } else if (span.kind == "power-failure") {

@@ -35,6 +35,7 @@ struct FaultSpan {
   std::vector<nemesis::Loss> losses{};  // what a power failure took
   bool missed_nodes = false;            // a power failure could discard nothing on some node
   bool missed_files = false;            // or nothing in some file
+  std::string action{};                 // the name of a target's action
   std::string during{};                 // the activity that it interrupted; empty: unspecified
   std::string event{};                  // the last event of its trigger: "fsync"; empty: none
   std::int64_t event_count = 0;         // 3: the third such event

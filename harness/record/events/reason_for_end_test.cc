@@ -60,5 +60,24 @@ TEST(CrashedDuringSetup, IsACrashThatTheCommandLineAndTheMachineDoNotExplain) {
   }
 }
 
+TEST(FinalCrashLine, MayBeFollowedByALaunchersLineButNotByAnotherCause) {
+  const std::pair<std::vector<std::string>, bool> table[] = {
+      {{"failpoint a", "start.sh: the server failed with status 2"}, true},
+      {{"failpoint a", "make: *** [Makefile:3: run] Error 134"}, true},
+      {{"panic: failpoint a", "", "goroutine 1 [running]:", "main.main()", "start.sh: the server has failed"}, true},
+      {{"failpoint a", "error: cannot open the database"}, false},
+      {{"panic: failpoint a", "fatal error: concurrent map writes"}, false}};
+  for (const auto& [lines, is_failpoint] : table)
+    EXPECT_EQ(final_crash_line(lines, {}, "failpoint a").has_value(), is_failpoint) << lines.back();
+}
+
+TEST(DeclaredMessage, CountsOnlyNearTheEndAndWithoutALaterPanic) {
+  EXPECT_TRUE(ends_with_message({"WARN giving up now", "FATAL exit -22", "  at a frame"}, "giving up"));
+  EXPECT_FALSE(ends_with_message({"WARN giving up now", "panic: nil map"}, "giving up"));
+  std::vector<std::string> lines(11, "elected");
+  lines.front() = "WARN giving up now";
+  EXPECT_FALSE(ends_with_message(lines, "giving up"));
+}
+
 }  // namespace
 }  // namespace ordeal::harness

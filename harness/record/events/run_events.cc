@@ -218,6 +218,7 @@ std::optional<DamagedFiles> damaged_files_of(const Event& event) {
   damaged.majority = evidence.field_or<std::int64_t>("majority_damaged") > 0;
   damaged.wiped = evidence.field_or<std::int64_t>("folders_wiped") > 0;
   damaged.note = event.value.text_at("note");
+  damaged.time = event.time;
   return damaged;
 }
 

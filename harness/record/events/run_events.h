@@ -74,6 +74,7 @@ struct ExecutedStep {
   // What the cluster failed to provide after the step had timed out. At most one of these is set.
   std::string outage{};   // "no probe write succeeded for 15 s, although n1, n3 were running and connected"
   std::string lagging{};  // a voter that did not catch up
+  bool changes_members() const { return text.starts_with("member:"); }  // the text is the step's YAML
   bool operator==(const ExecutedStep&) const = default;
 };
 
@@ -83,6 +84,7 @@ struct DamagedFiles {
   bool majority = false;  // so many nodes now hold one that the target may lose data
   bool wiped = false;     // a node's folder was emptied, so the target may lose data
   std::string note;
+  std::chrono::nanoseconds time{0};
 };
 
 // What all of these events are made of. `node`: the one that it is about, if any.

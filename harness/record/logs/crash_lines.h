@@ -1,5 +1,5 @@
 // Searches the logs of a run for the causes of its crashes. The last lines that the history records may hold only the
-// end of a long crash dump, and must stay as they are, because fingerprints depend on them. Any thread.
+// end of a long crash dump. Any thread.
 
 #pragma once
 

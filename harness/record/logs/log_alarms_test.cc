@@ -85,6 +85,8 @@ TEST(LogAlarms, WhatTheHarnessWroteIsNoAlarm) {
 TEST(LogAlarms, WhatANodeWritesWhenItWasFreeToEndIsExcusedUnlessItCrashes) {
   const std::string start = "--- ordeal: starting n1 at 1.0 s: server\n";
   const std::string may_end = "--- ordeal: from 2.0 s on n1 may end: its disk failed a call\n";
+  const std::string disk_error = "--- ordeal: from 2.0 s on n1 may end: a disk error was injected\n";
+  const std::string survived = "--- ordeal: the node has kept serving, so it may no longer end\n";
   struct Case {
     const char* about;
     std::string log;
@@ -105,6 +107,16 @@ TEST(LogAlarms, WhatANodeWritesWhenItWasFreeToEndIsExcusedUnlessItCrashes) {
       {"a later life crashes",
        start + may_end + "panic: EIO\n" + start + "panic: nil\n--- ordeal: n1 ended: signal 11, unexpectedly\n",
        {"its disk failed a call", ""}},
+      {"it crashes long after the error",
+       start + disk_error + "panic: a\n" + survived + "panic: nil\n--- ordeal: n1 ended: signal 11, unexpectedly\n",
+       {"a disk error was injected", ""}},
+      {"it names the error long afterwards",
+       start + disk_error + survived + "panic: no space left on device\n",
+       {"a disk error was injected"}},
+      {"it exits by design",
+       "--- ordeal: the node may exit by design with giving up\n" + start +
+           "panic: a\ngiving up\npanic: exit\n--- ordeal: n1 ended: signal 6, as it announced\n",
+       {"", "it announces an expected exit"}},
   };
   for (const Case& one : cases) {
     SCOPED_TRACE(one.about);

@@ -101,7 +101,10 @@ class SdkFileReader {
     if (!is_hit || !(is_unreachable || (is_always && is("condition", false))))
       return is("hit", false) || is_sometimes || type == "reachable" || (!is_unreachable && is("condition", true)) ||
              (type == "reachability" && is("must_hit", true));
-    if (std::ranges::count(found_.failures, node_, &FailedSdkAssertion::node) >= max_failures) return true;
+    // The repetitions of one assertion must not crowd out another.
+    const bool is_new = std::ranges::count(found_.failures, message, &FailedSdkAssertion::message) == 0;
+    if (std::ranges::count(found_.failures, node_, &FailedSdkAssertion::node) >= max_failures * (is_new ? 10 : 1))
+      return true;
     const std::string source = field("/location/file"), details = field("details");
     found_.failures.push_back({.node = node_,
                                .message = message,

@@ -42,7 +42,7 @@ struct FailedSdkAssertion {
 struct SdkAssertions {
   bool is_used = false;
   std::uint64_t checks = 0;                    // reports by test commands of an assertion that should always hold
-  std::vector<FailedSdkAssertion> failures{};  // the first 20 of each node
+  std::vector<FailedSdkAssertion> failures{};  // the first 20 of each node, and up to 180 with other messages
   // The first 2,000 assertions that a test should satisfy, by message, and how often they were reported as satisfied.
   std::map<std::string, std::uint64_t> goals{};
   std::uint64_t malformed_lines = 0;  // a last line that a kill has cut short does not count

@@ -16,6 +16,7 @@
 
 #include "checker/event.h"
 #include "checker/verdict.h"
+#include "harness/record/results/run_failure.h"
 #include "os/exit_status.h"
 
 namespace ordeal::harness {
@@ -51,6 +52,8 @@ struct NodeExit {
   bool expected = true;  // the nemesis did it
   os::ExitStatus status;
   std::vector<std::string> last_lines;  // of its output, with an unexpected exit
+  // The entry of the target's `exit-messages` that it logged. Only the verdict checks the condition of that entry.
+  std::string declared_message{};
   bool operator==(const NodeExit&) const = default;
 };
 
@@ -131,21 +134,6 @@ struct Outage {
   std::vector<RepeatedLogLine> logged{};  // the lagging node first, then the most frequent
 };
 
-// One thing that went wrong in a run, together with what follows from it (verdict/diagnosis/failures.h).
-struct RunFailure {
-  std::string fingerprint{}, symptom{};
-  checker::Verdict verdict = checker::Verdict::invalid;
-  std::string summary{};
-  std::vector<std::string> explains{};  // the other checks whose findings follow from it
-  std::vector<std::string>
-      former_fingerprints{};  // as versions up to 0.3.0 computed them; `known` files may list these
-  bool is_known = false;      // to the campaign that started the run
-};
-
-// `pattern` is a fingerprint, or a prefix followed by `*`.
-bool fingerprint_matches(std::string_view pattern, std::string_view fingerprint);
-bool is_listed_as(std::string_view pattern, const RunFailure& failure);  // by its fingerprint or a former one
-
 struct Results {
   std::string plan;  // name
   std::string target;
@@ -180,8 +168,21 @@ struct Results {
   std::vector<std::string> missing{};                       // the faults and guarantees that the machine did not offer
   std::string title{};  // the failure in one sentence (failure_title.h); empty: the decisive finding says it best
   std::optional<Outage> outage{};
-  std::vector<RunFailure> failures{};  // the most important first; results of earlier versions have none
+  std::vector<RunFailure> failures{};  // the most important first
+  // Why the run proves nothing besides its failures, which matters once they are all known. Empty: it does, or has
+  // none.
+  std::string unverified{};
+  bool tested_nothing = false;                    // it failed before any write had succeeded
+  std::vector<std::string> undecided_commands{};  // the test commands that could not start, hung or were killed
 };
+
+// Results of versions up to 0.3.0 have only fingerprints, from which this derives `failures`.
+void complete_stored(Results& results);
+
+const RunFailure& first_failure(const Results& results);  // with empty names if the run did not fail
+// Whether a repetition shows the first failure of the original: it has a failure of the same family, and
+// inconsistencies share a failed check. A known failure never stands in for a new one.
+bool is_same_failure(const Results& repetition, const Results& original);
 
 // The finding that determines the fingerprint, or else the first of the worst. nullptr: there are no findings.
 const checker::Finding* decisive_finding(const Results& results);

@@ -22,7 +22,7 @@ namespace ordeal::harness {
 BOOST_DESCRIBE_STRUCT(OutcomeCounts, (), (ok, fail, info))
 BOOST_DESCRIBE_STRUCT(FaultCounts, (), (injected, with_effect))
 BOOST_DESCRIBE_STRUCT(Latencies, (), (p50, p99, max))
-BOOST_DESCRIBE_STRUCT(NodeExit, (), (node, time, expected, status, last_lines))
+BOOST_DESCRIBE_STRUCT(NodeExit, (), (node, time, expected, status, last_lines, declared_message))
 BOOST_DESCRIBE_STRUCT(SeenViolation, (), (time, check, summary, ended_load))
 BOOST_DESCRIBE_STRUCT(FrozenNode, (), (node, folder, files, bytes, status, skipped))
 BOOST_DESCRIBE_STRUCT(Build, (), (version, sha256, program))
@@ -32,11 +32,12 @@ BOOST_DESCRIBE_STRUCT(RaftLogRow, (), (node, note, time, last_index, committed, 
 BOOST_DESCRIBE_STRUCT(BrokenRule, (), (rule, statement, time, index, first_index, logs))
 BOOST_DESCRIBE_STRUCT(RepeatedLogLine, (), (node, text, times))
 BOOST_DESCRIBE_STRUCT(Outage, (), (lagging, from, to, logged))
-BOOST_DESCRIBE_STRUCT(RunFailure, (), (fingerprint, symptom, verdict, summary, explains, former_fingerprints, is_known))
+BOOST_DESCRIBE_STRUCT(RunFailure, (), (fingerprint, symptom, verdict, summary, explains, is_known))
 BOOST_DESCRIBE_STRUCT(Results, (),
                       (verdict, plan, target, seed, started, zero_unix, repeat_command, folder, load_began, load_ended,
                        ended, findings, other_keys, operations, errors, latencies, longest_stall, faults, exits,
                        suspects, seen_online, frozen, build, coverage, fingerprint, overloaded, leader_inferred_from,
-                       last_step_line, firewall, broken_rule, other_fingerprints, missing, title, outage, failures))
+                       last_step_line, firewall, broken_rule, other_fingerprints, missing, title, outage, failures,
+                       unverified, tested_nothing, undecided_commands))
 
 }  // namespace ordeal::harness

@@ -26,12 +26,12 @@ void expect_round_trip(const Results& results) {
 
 // Every member must be described, so that a round trip loses none. Renaming a member must not rename its field.
 template <typename T>
-void expect_all_described(const std::string& released_names) {
+void expect_all_described(const std::string& released_names, std::size_t derived = 0) {
   std::size_t described = 0;
   std::string names;
   for_each_field<T>([&](const std::string& name, auto) { names += described++ == 0 ? name : " " + name; });
   EXPECT_EQ(names, released_names);
-  EXPECT_EQ(described, boost::pfr::tuple_size_v<T>) << typeid(T).name();
+  EXPECT_EQ(described + derived, boost::pfr::tuple_size_v<T>) << typeid(T).name();
 }
 
 TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
@@ -39,14 +39,14 @@ TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
       "verdict plan target seed started zero_unix_ns repeat_command folder load_began_ns load_ended_ns ended_ns "
       "findings other_keys operations errors latencies_of_ok longest_stall_ns faults exits suspects seen_online frozen "
       "build coverage fingerprint overloaded_ns leader_inferred_from last_step_line firewall broken_rule "
-      "other_fingerprints missing title outage failures");
-  expect_all_described<RunFailure>("fingerprint symptom verdict summary explains former_fingerprints is_known");
+      "other_fingerprints missing title outage failures unverified tested_nothing undecided_commands");
+  expect_all_described<RunFailure>("fingerprint symptom verdict summary explains is_known", 3);
   expect_all_described<Outage>("lagging from_ns to_ns logged");
   expect_all_described<RepeatedLogLine>("node text times");
   expect_all_described<OutcomeCounts>("ok fail info");
   expect_all_described<FaultCounts>("injected with_effect");
   expect_all_described<Latencies>("p50_ns p99_ns max_ns");
-  expect_all_described<NodeExit>("node time_ns expected status last_lines");
+  expect_all_described<NodeExit>("node time_ns expected status last_lines declared_message");
   expect_all_described<SeenViolation>("time_ns check summary ended_load");
   expect_all_described<FrozenNode>("node folder files bytes status skipped");
   expect_all_described<Build>("version sha256 program");
@@ -55,7 +55,8 @@ TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
   expect_all_described<checker::Finding>("check verdict summary details witness skipped not_checked");
   expect_all_described<checker::Witness>(
       "key explanation call completion last_states operations states prefix_operations operations_in_all begins order "
-      "blocks transactions cycle confirmed");
+      "blocks transactions cycle confirmed",
+      2);
   expect_all_described<checker::LastState>("state pending why_not");
   expect_all_described<checker::Contradiction>("one other operations sentence");
 }
@@ -155,7 +156,10 @@ TEST(ResultsJson, IsLaidOutForPeopleAndDiff) {
   "missing": [],
   "title": "",
   "outage": null,
-  "failures": []
+  "failures": [],
+  "unverified": "",
+  "tested_nothing": false,
+  "undecided_commands": []
 }
 )");
 }

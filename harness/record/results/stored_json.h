@@ -3,6 +3,7 @@
 //
 // Files of other versions must open, so the reader ignores an unknown field, and a missing one keeps its default. Only
 // a missing enumerator, such as a verdict, is an error: there a default would be a false statement.
+// If a struct has a function complete_stored(T&), the reader calls it last, for migrations and derived members.
 //
 // A field has the name of its member, plus "_ns" for a duration. Released names must not change, so a renamed member
 // needs an entry in stored_name(). An enumerator is stored as its name, with hyphens unless it `keeps_underscores`.
@@ -85,6 +86,7 @@ class JsonReader {
       if (!boost::describe::enum_from_string(name.c_str(), into)) reject("unknown value `" + text() + "`");
     } else {
       for_each_field<T>([&](const char* name, auto member) { read_field(name, into.*member); });
+      if constexpr (requires { complete_stored(into); }) complete_stored(into);
     }
   }
 

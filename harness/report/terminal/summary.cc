@@ -19,7 +19,6 @@
 #include "harness/report/text/verdict_words.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
-#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -292,7 +291,7 @@ std::string to_summary(const Results& results, const std::string& report_path, b
   write_exits(page, results);
   write_frozen(page, results);
   page.gap();
-  for (const RunFailure& failure : failures_in(results)) {
+  for (const RunFailure& failure : results.failures) {
     const std::string explains = fmt::format("  (explains {})", fmt::join(failure.explains, ", "));
     page.line(label(failure.fingerprint == results.fingerprint ? "fingerprint" : "") +
               for_terminal(failure.fingerprint) + (failure.is_known ? "  (known)" : "") +

@@ -327,7 +327,7 @@ steps:
   - send: {as: W, at: L, write: 1}
   - await: {logged: W, on: F}
   - await: {logged: W, on: G, within: 500ms}
-  - answer: {to: W}
+  - receive: {to: W}
 """
         ordeal = self.start(scenario, "--steps", "--target", "./bare.yaml", command="scenario")
         self.assertEqual(ordeal.wait(), 2, self.printed())

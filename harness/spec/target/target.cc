@@ -235,6 +235,16 @@ void describe_disk(Keys& keys, Target& target) {
       "then kills it, which counts as its own exit");
 }
 
+void describe_exit_message(Keys& keys, ExitMessage& declared) {
+  using enum ExitMessage::Condition;
+  keys.add("message", declared.message, a_string(), "A string in one of the last ten lines that the node logs",
+           {.hint = "add a part of the log line that announces the exit", .required = true});
+  keys.add("when", declared.when,
+           a_choice("condition", {{"no-quorum", no_quorum}, {"fault", fault}, {"always", always}}),
+           "When that exit is correct: while faults keep the node from a majority, during any fault, or at any time",
+           {.hint = "add no-quorum, fault or always", .required = true});
+}
+
 void describe_upgrade(Keys& keys, Target& target) {
   const OtherVersion unchanged{.binary = "", .image = target.image};
   OtherVersion& other = target.upgrade.emplace(unchanged);
@@ -332,6 +342,10 @@ void describe_target(Keys& keys, Target& target) {
                                     "[Log messages](#log-alarms) that fail the run")) {
     for (const Setting& item : items_or_none_of(*alarms, example_of_alarms)) Keys::read(item, alarm);
   }
+  keys.add("exit-messages", target.exit_messages,
+           a_list(a_section<ExitMessage>(describe_exit_message), "[{message: giving up, when: no-quorum}]",
+                  Items::any_number),
+           "Log lines with which a node [exits by design](#exits-by-design)");
   keys.add("sanitizers", target.checks_sanitizers, a_boolean(),
            "Whether a [sanitizer report](checks.md#sanitizers) fails the run");
   keys.add("raft-events", target.raft_events, a_section<RaftEventsSpec>(describe_raft_events),

@@ -119,6 +119,14 @@ struct Limits {
 
 inline constexpr std::string_view timing_knob = "timing";
 
+// A log line with which a node exits by design.
+struct ExitMessage {
+  enum class Condition : std::uint8_t { no_quorum, fault, always };
+  std::string message{};
+  Condition when = Condition::no_quorum;
+  bool operator==(const ExitMessage&) const = default;
+};
+
 struct Target {
   std::string name;
   std::string binary;        // looked up beside `ordeal`, then on PATH; or a path
@@ -178,6 +186,7 @@ struct Target {
   // The target assumes that syncing any file makes names safe (nemesis/inject/disk/undo_log.h).
   bool journaled_names = false;
   std::vector<std::string> halt_messages{};
+  std::vector<ExitMessage> exit_messages{};
   std::vector<std::string> ignored_outside{};  // patterns for files outside ${data} that need no disk faults
   bool private_home = false;  // the nodes' changes to the home and temporary directories last for one run
   // Texts that a node may write once one of its files was damaged, even if they are alarms.

@@ -70,7 +70,8 @@ std::string expected_behavior(const Results& results) {
        "overwrite an older entry that is on a majority."},
   };
   for (const auto& [anomaly, sentence] : invariants) {
-    if (results.fingerprint.starts_with(fmt::format("status/{}/", anomaly))) return sentence;
+    if (first_failure(results).is_of(checker::CheckKind::status) && first_failure(results).anomaly == anomaly)
+      return sentence;
   }
   const std::string promise = violated_guarantee(results);
   return promise.empty() ? fmt::format("The check \"{}\" passes.", decisive_finding(results)->check) : promise;

@@ -16,6 +16,7 @@ TEST(IssueText, NamesTheViolatedInvariantKeepsTextAsTextAndInventsNoRate) {
   issue.results.fingerprint = "status/term-fell/links";
   issue.results.findings = {{"steps", checker::Verdict::invalid, "a step"},
                             {"status", checker::Verdict::invalid, "<b>[x](y)\n# z", {"```\n# z"}}};
+  complete_stored(issue.results);
   const std::string text = issue_text(issue);
   for (const char* part : {"term never decreases", R"(\<b>\[x](y) # z)", "\n    ``` # z\n", "Not measured."})
     EXPECT_TRUE(contains(text, part)) << part << " in " << text;

@@ -8,7 +8,6 @@
 #include "harness/study/replay/exact_replay.h"
 #include "harness/text/quantities.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
-#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -67,7 +66,7 @@ Causality test_repeatability(const RunDirectory& folder, const ExplainOptions& o
 
 void measure_causality(const RunDirectory& folder, const ExplainOptions& options) {
   const RecordedRun run = on_chosen_build(read_simulated_run(folder), options);
-  if (symptom_of(*run.results).starts_with("steps/"))
+  if (first_failure(*run.results).is_failed_step())
     return options.report("no causality curve: without the later faults, a correct system could fail this step, too");
   HistoryDigest history;
   if (exists(folder.history()))

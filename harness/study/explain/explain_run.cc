@@ -15,7 +15,6 @@
 #include "harness/study/explain/causality_run.h"
 #include "harness/study/shrink/candidate.h"
 #include "harness/study/shrink/fault_script.h"
-#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -76,7 +75,7 @@ class Experimenter {
                            .time_is_up = [this] { return time_is_up(); },
                            .report = report,
                            .runs = options_.runs,
-                           .is_outage = anomaly_ == outage_symptom});
+                           .is_outage = failure_.kind == FailureKind::outage});
     }
     found_.is_complete = !time_is_up();
     return std::move(found_);
@@ -89,7 +88,7 @@ class Experimenter {
   };
 
   // With fewer faults, a correct system could break the invariant of a step too.
-  bool asserts_invariant() const { return anomaly_.starts_with("steps/"); }
+  bool asserts_invariant() const { return failure_.is_failed_step(); }
   bool time_is_up() const { return batch_.interrupted(); }
 
   void report_rate(const Rate& rate, const std::string& what) const {
@@ -100,11 +99,11 @@ class Experimenter {
   }
 
   void try_steps(Script script, script::Duration min_duration, const std::string& what) {
-    if (!anomaly_.starts_with("growth/"))
+    if (!failure_.is_of(checker::CheckKind::growth))
       std::erase_if(script.steps,
                     [](const auto& step) { return std::holds_alternative<script::Resources>(step.action); });
-    if (!asserts_invariant()) script = tolerating_changes(script, anomaly_ == outage_symptom, target_);
-    if (script.has_load && anomaly_ != outage_symptom) script.steps.push_back(wait_until(min_duration));
+    if (!asserts_invariant()) script = tolerating_changes(script, failure_.kind == FailureKind::outage, target_);
+    if (script.has_load && failure_.kind != FailureKind::outage) script.steps.push_back(wait_until(min_duration));
     try_script({script}, what);
   }
 
@@ -135,7 +134,7 @@ class Experimenter {
   const RecordedRun& run_;
   const ExplainOptions& options_;
   const Target& target_ = run_.test.target.target;
-  const std::string anomaly_ = anomaly_of_symptom(symptom_of(*run_.results));
+  const RunFailure failure_ = first_failure(*run_.results);
   const BatchOptions batch_ = options_.batch.within(options_.budget);
   Candidate best_;
   Experiments found_;

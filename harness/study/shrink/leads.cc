@@ -9,7 +9,6 @@
 #include "harness/record/history/history_source.h"
 #include "harness/study/shrink/fault_steps.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
-#include "harness/verdict/diagnosis/symptom.h"
 #include "harness/verdict/exercise_check.h"
 #include "harness/verdict/failure_evidence.h"
 
@@ -18,8 +17,8 @@ namespace ordeal::harness {
 Leads leads_in(const RunDirectory& directory, const RecordedRun& run) {
   Leads leads;
   if (!exists(directory.history())) return leads;
-  const std::string symptom = symptom_of(*run.results);
-  const bool is_found_by_step = symptom == outage_symptom || symptom.starts_with("steps/");
+  const RunFailure& failure = first_failure(*run.results);
+  const bool is_found_by_step = failure.kind == FailureKind::outage || failure.is_failed_step();
   HistoryDigest digest;
   // The history cites the lines of the stored script, of which that of `run` is a prefix.
   const std::vector<script::Step> steps = read_test(directory).script.steps;
@@ -41,11 +40,9 @@ Leads leads_in(const RunDirectory& directory, const RecordedRun& run) {
     const auto running = step_ends.lower_bound(time);
     return running == step_ends.end() ? Leads::no_line : running->second;
   };
-  const std::vector<RunFailure> failures = failures_in(*run.results);
-  const auto crashes =
-      std::ranges::count_if(failures, [](const auto& one) { return one.symptom.starts_with("crash/"); });
+  const auto crashes = std::ranges::count(run.results->failures, FailureKind::crash, &RunFailure::kind);
   if (const auto exits = unexpected_exits(*run.results);
-      symptom.starts_with("crash/") && crashes == 1 && !exits.empty())
+      failure.kind == FailureKind::crash && crashes == 1 && !exits.empty())
     leads.failed_line = line_at(exits.front().time);
   if (const std::vector<FailureMoment> moments = locate_failure(*run.results, digest, directory).moments;
       !moments.empty()) {

@@ -124,7 +124,7 @@ steps:
   - kill: [I, F]
   - heal: [c, d]
   - receive: {to: w}
-  - answer: {to: r}
+  - receive: {to: r}
 )");
   const script::Script small = minimize(all, [](const script::Script& script, const std::string&) {
     EXPECT_TRUE(is_well_formed(script));

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "harness/study/shrink/fault_steps.h"
-#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -58,10 +57,9 @@ const script::Step* before_faults(const script::Script& script, bool (*matches)(
 }  // namespace
 
 bool needs_control(const Results& failure) {
-  const auto is = [&](const char* prefix) { return failure.fingerprint.starts_with(prefix); };
-  const bool is_oracle =
-      symptom_of(failure) == outage_symptom || is("steps/same-state") || is("steps/await-same-members");
-  return is("growth/") || (is("steps/") && !is_oracle);
+  const RunFailure& first = first_failure(failure);
+  return first.is_of(checker::CheckKind::growth) ||
+         (first.is_of(checker::CheckKind::steps) && first.kind == FailureKind::other);
 }
 
 script::Script as_shrunk_scenario(script::Script script, const Results& failure) {
@@ -69,8 +67,7 @@ script::Script as_shrunk_scenario(script::Script script, const Results& failure)
   script.description = "The steps that reproduce a recorded failure";
   script.has_load &= commands_finding(failure) == nullptr;  // so there are no clients to reduce
   if (needs_control(failure)) return script;
-  const std::string symptom = symptom_of(failure);
-  script.strict &= symptom == outage_symptom || symptom.starts_with("steps/");
+  script.strict &= first_failure(failure).kind == FailureKind::outage || first_failure(failure).is_failed_step();
   drop_assertions(script);
   return script;
 }

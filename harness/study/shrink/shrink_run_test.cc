@@ -9,9 +9,11 @@ namespace {
 TEST(WhyNotShrunk, RejectsFailuresThatACorrectSystemCouldShowWithFewerSteps) {
   RecordedRun run{};
   run.results.emplace().fingerprint = "linearizable/stale-read/kill";
+  complete_stored(*run.results);
   EXPECT_EQ(why_not_shrunk(run), "");
   for (const char* fingerprint : {"steps/assert/kill", "growth/disk/kill"}) {
-    run.results->fingerprint = fingerprint;
+    run.results.emplace().fingerprint = fingerprint;
+    complete_stored(*run.results);
     EXPECT_THAT(why_not_shrunk(run), ::testing::HasSubstr("a correct system could fail"));
     EXPECT_EQ(why_not_shrunk(run, /*has_control=*/true), "");
   }
@@ -32,6 +34,7 @@ TEST(ShrunkScenarios, KeepTheStepsStrictOnlyIfAStepFoundTheFailure) {
     Results failure;
     failure.fingerprint = fingerprint;
     failure.verdict = verdict;
+    complete_stored(failure);
     const auto shrunk = as_shrunk_scenario(script_with_steps("{await: {leader: L}}, {assert: L.term > 1}"), failure);
     EXPECT_EQ(shrunk.strict, is_strict) << fingerprint;
     EXPECT_EQ(shrunk.steps.size(), steps) << fingerprint;

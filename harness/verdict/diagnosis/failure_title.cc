@@ -10,8 +10,6 @@
 #include "harness/text/quantities.h"
 #include "harness/verdict/diagnosis/clues.h"
 #include "harness/verdict/diagnosis/failing_group.h"
-#include "harness/verdict/diagnosis/fingerprint.h"
-#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
@@ -21,13 +19,14 @@ using std::chrono::nanoseconds;
 
 std::string stale_read_title(const checker::Witness& witness) {
   const checker::Event* missed = newest_change(witness);
-  const bool is_lost = witness.explanation.starts_with("Lost write");
-  const std::string anomaly = is_lost ? "lost write" : checker::named_anomaly(witness);
-  if ((!is_lost && !anomaly.starts_with("stale read")) || witness.call.f != "read" || missed == nullptr) return "";
+  const bool is_outdated =
+      witness.anomaly == checker::WitnessAnomaly::stale_read || witness.anomaly == checker::WitnessAnomaly::lost_write;
+  if (!is_outdated || witness.call.f != "read" || missed == nullptr) return "";
   if (missed->node.empty() || serving_node(witness).empty()) return "";
-  return fmt::format("{}: {} returned {}{}, after {} had acknowledged the {} {}", anomaly, serving_node(witness),
-                     value_text(witness.completion.value), witness.key ? " for key " + *witness.key : "", missed->node,
-                     missed->f, (missed->f == "write" ? "of " : "") + value_text(missed->value));
+  return fmt::format("{}: {} returned {}{}, after {} had acknowledged the {} {}", anomaly_name(witness),
+                     serving_node(witness), value_text(witness.completion.value),
+                     witness.key ? " for key " + *witness.key : "", missed->node, missed->f,
+                     (missed->f == "write" ? "of " : "") + value_text(missed->value));
 }
 
 // The time from which the node was running at this index while `ahead` had a higher one.
@@ -110,15 +109,12 @@ void describe_outage(const checker::Finding& decisive, const HistoryDigest& hist
 
 void add_failure_title(Results& results, const HistoryDigest& history, const RunStages& stages) {
   const checker::Finding* decisive = decisive_finding(results);
-  if (results.fingerprint.empty() || decisive == nullptr) return;
-  const RunFailure first = failures_in(results).front();
-  const bool is_loss = first.symptom.ends_with(lost_write_anomaly);
-  if (decisive->witness && (first.symptom.ends_with(stale_read_anomaly) || is_loss || results.failures.size() < 2)) {
+  if (results.failures.empty() || decisive == nullptr || !results.title.empty()) return;
+  const RunFailure& first = results.failures.front();
+  if (decisive->witness) {
     results.title = stale_read_title(*decisive->witness);
-    if (is_loss && !results.title.starts_with("lost write")) results.title = first.summary;
-  } else if (!decisive->summary.ends_with(first.summary) && first.symptom != outage_symptom) {
-    results.title = first.summary;  // the finding begins with another failure
-  } else if (symptom_of(results) == outage_symptom && !may_concern_other_group(results, history)) {
+    if (results.title.empty() && first.anomaly == lost_write_anomaly) results.title = first.summary;
+  } else if (first.kind == FailureKind::outage && !may_concern_other_group(results, history)) {
     describe_outage(*decisive, history, stages, results);
   }
 }

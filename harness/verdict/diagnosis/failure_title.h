@@ -13,7 +13,7 @@
 
 namespace ordeal::harness {
 
-// Sets `title`, and `outage` except for its log lines. Call it once the results have their fingerprint.
+// Sets `title`, and `outage` except for its log lines, unless describe_decision() has set a title.
 void add_failure_title(Results& results, const HistoryDigest& history, const RunStages& stages);
 
 }  // namespace ordeal::harness

@@ -30,6 +30,7 @@ Results titled(const ExecutedStep& step, std::int64_t (*index_of_n2)(int second)
   results.verdict = Verdict::unavailable;
   results.findings = {sample_finding("steps", Verdict::unavailable, "expected something else")};
   results.fingerprint = "steps/await/links";
+  complete_stored(results);
   RunStages stages;
   stages.observe(step_event(step));
   add_failure_title(results, history, stages);
@@ -79,6 +80,7 @@ TEST(FailureTitle, DoesNotCallAWrongValueALag) {
     results.verdict = Verdict::unavailable;
     results.findings = {sample_finding("convergence", Verdict::unavailable, "n2 did not converge")};
     results.fingerprint = "convergence/no-fault";
+    complete_stored(results);
     RunStages stages;
     stages.observe(behind);
     add_failure_title(results,
@@ -93,13 +95,14 @@ TEST(FailureTitle, NamesTheNodesOfAStaleReadIfTheHistoryHasThem) {
     using enum checker::EventType;
     checker::Witness witness;
     witness.key = "x";
-    witness.explanation = "Stale read: the value was overwritten.";
+    witness.anomaly = checker::WitnessAnomaly::stale_read;
     witness.operations = {{.index = 1, .type = ok, .f = "write", .value = 2, .node = writer}};
     witness.call = {.index = 2, .type = invoke, .f = "read", .node = "n3"};
     witness.completion = {.index = 3, .type = ok, .f = "read", .value = 1, .node = "n2"};
     Results results;
     results.findings = {sample_finding("linearizable", Verdict::invalid, "stale read", {}, witness)};
     results.fingerprint = "linearizable/stale/links";
+    complete_stored(results);
     add_failure_title(results, {}, {});
     EXPECT_EQ(results.title,
               writer.empty() ? "" : "stale read: n2 returned 1 for key x, after n1 had acknowledged the write of 2");

@@ -15,7 +15,6 @@
 #include "harness/verdict/diagnosis/replica_facts.h"
 #include "harness/verdict/diagnosis/stale_read.h"
 #include "harness/verdict/diagnosis/suspects.h"
-#include "harness/verdict/diagnosis/symptom.h"
 #include "harness/verdict/failure_evidence.h"
 #include "nemesis/plan/voting_group.h"
 #include "os/log.h"
@@ -80,24 +79,24 @@ class Diagnosis {
       constexpr std::chrono::nanoseconds span = std::chrono::seconds(3);
       return {.time = {std::max(broken->time, span) - span, broken->time}, .written = broken->time};
     }
-    if (symptom_.starts_with("assertions/")) return {};  // the SDK records no time
-    if (symptom_.starts_with("log-alarms/")) {
+    if (failure_.is_of(checker::CheckKind::assertions)) return {};  // the SDK records no time
+    if (failure_.kind == FailureKind::alarm && failure_.is_of(checker::CheckKind::log_alarms)) {
       const std::vector<FailureMoment> moments = locate_failure(results_, digest_, folder).moments;
       return moments.empty() ? Inquiry() : Inquiry{.time = {.to = moments.front().time}};
     }
-    if (symptom_.starts_with("crash/")) return inquiry_into(unexpected_exits(results_).front(), around_);
+    if (failure_.kind == FailureKind::crash) return inquiry_into(unexpected_exits(results_).front(), around_);
     // What a node reports about itself is nearer to the cause than what clients saw of it afterwards.
     const auto conflict = status_.conflict();
     if (conflict && (witness_ == nullptr || conflict->since <= witness_->completion.time))
       return inquiry_into(*conflict);
     if (witness_ != nullptr) return inquiry_into(*witness_);
-    const auto end = results_.fingerprint.starts_with("liveness/") ? recovery_end_ : results_.load_ended;
+    const auto end = failure_.is_of(checker::CheckKind::liveness) ? recovery_end_ : results_.load_ended;
     return {.time = {.to = failed_step_.value_or(results_.seen_online ? results_.seen_online->time : end)}};
   }
 
   // An outage is noticed long after it began, and the faults continue meanwhile.
   Inquiry until_failure(Inquiry inquiry) const {
-    if (!results_.fingerprint.starts_with("availability/") || symptom_ != outage_symptom) return inquiry;
+    if (!failure_.is_of(checker::CheckKind::availability) || failure_.kind != FailureKind::outage) return inquiry;
     for (const FailureMoment& moment : failure_window(results_, digest_).moments)
       inquiry.time.to = std::min(inquiry.time.to, moment.time);
     return inquiry;
@@ -112,15 +111,14 @@ class Diagnosis {
       if (event.time <= time.to) replicas.observe(event);
       if (clues) clues->observe(event);
     });
-    FailureFacts facts{.symptom = symptom_, .early_commit = replicas.early_commit(), .outage = replicas.outage()};
+    FailureFacts facts{.failure = failure_, .early_commit = replicas.early_commit(), .outage = replicas.outage()};
     if (const checker::Event* newest = clues ? newest_change(*witness_) : nullptr) {
       const Clues& found = clues->clues();
-      if (!symptom_.starts_with("status/"))
+      if (!failure_.is_of(checker::CheckKind::status))
         facts.stale_read = guess_from_read({serving_node(*witness_), witness_->call.time, newest->node}, found);
       facts.has_lost_write = !facts.stale_read && found.shows_later != true;
     }
     facts.nearby = nearby_events(inquiry, around_);
-    facts.members_differ = results_.fingerprint.starts_with("steps/await-same-members");
     for (const FaultSpan& fault : around_.faults) {
       facts.has_earlier_fault |= fault.began <= time.to;
       facts.has_slow_disk |= fault.began <= time.to && fault.kind == "slow-disk";
@@ -130,7 +128,7 @@ class Diagnosis {
 
   const Results& results_;
   const HistoryDigest& digest_;
-  const std::string symptom_ = symptom_of(results_);
+  const RunFailure& failure_ = first_failure(results_);
   const bool is_elsewhere_ = may_concern_other_group(results_, digest_);
   const std::vector<Leadership> no_leaders_;
   const Surroundings around_;

@@ -1,7 +1,6 @@
 #include "harness/verdict/diagnosis/fingerprint.h"
 
 #include <algorithm>
-#include <boost/algorithm/string/replace.hpp>
 #include <cctype>
 #include <iterator>
 #include <string_view>
@@ -10,9 +9,7 @@
 #include "checker/formats/text/characters.h"
 #include "checker/pipeline/check_kind.h"
 #include "harness/record/events/crash_report.h"
-#include "harness/record/events/reason_for_end.h"
 #include "harness/record/logs/crash_signature.h"
-#include "harness/verdict/stage_findings.h"
 
 namespace ordeal::harness {
 namespace {
@@ -29,7 +26,7 @@ using std::chrono::nanoseconds;
 
 // A fault that was healed within this time before a failure may still be its cause.
 constexpr nanoseconds just_over = std::chrono::seconds(2);
-constexpr std::size_t longest_anomaly = 200, longest_former_anomaly = 60;
+constexpr std::size_t longest_anomaly = 200;
 
 // "0x7f3a", "55d2cf01a2b0": an address or a hash, whose letters are digits, too.
 std::size_t length_of_hexadecimal(std::string_view text) {
@@ -58,7 +55,7 @@ std::string without_run_folder(std::string text) {
 }
 
 // "2026-12-18T05:57:09Z n3 assertion `index <= 41' failed" becomes "t-z-n-assertion-index-failed".
-std::string stable_words(const std::string& line, std::size_t longest, bool keeps_digits = false) {
+std::string stable_words(const std::string& line, bool keeps_digits) {
   std::string text = without_run_folder(line);
   for (std::size_t at = 0; at < text.size(); ++at) {
     const bool begins = at == 0 || std::isalnum(static_cast<unsigned char>(text[at - 1])) == 0;
@@ -74,7 +71,7 @@ std::string stable_words(const std::string& line, std::size_t longest, bool keep
       words += '-';
     }
   }
-  words = words.substr(0, longest);
+  words = words.substr(0, longest_anomaly);
   while (words.ends_with('-')) words.pop_back();
   return words;
 }
@@ -96,24 +93,10 @@ bool writes(const Event& call, const Value& value) {
 std::string shape_of(const Witness& witness) {
   const Value* found = found_by(witness.call, witness.completion);
   if (found == nullptr) return witness.call.f;
-  if (found->is_nil()) return "stale";
+  if (found->is_nil()) return stale_read_anomaly;
   const bool written =
       std::ranges::any_of(witness.operations, [&](const Event& event) { return writes(event, *found); });
-  return written ? "stale" : "unknown-value";
-}
-
-// What a node wrote last before a signal ended it is chance, unless it says why.
-std::string reason_of(const NodeExit& crash) {
-  const bool is_wordless = crash.last_lines.empty() || (crash.status.signal() && !line_that_says_why(crash.last_lines));
-  return is_wordless ? crash.status.text() : reason_for_end(crash.last_lines);
-}
-
-// The last line of a node that exits with an error is likely its message, even if it has no telltale word.
-std::string crash_anomaly(const NodeExit& crash) {
-  const bool has_message = crash_report(crash).cause.empty() && !crash.last_lines.empty() && crash.status.code() != 0;
-  const std::string signature = crash_signature(crash);
-  const std::string message = has_message && signature == "exit" ? line_signature(crash.last_lines.back()) : "";
-  return (message.empty() ? signature : message).substr(0, longest_anomaly);
+  return written ? stale_read_anomaly : unknown_value_anomaly;
 }
 
 // Kinds of faults with a similar effect count as one: if a bug only needs, say, a node that is gone, chance decides
@@ -128,89 +111,52 @@ std::string_view sort_of(std::string_view kind) {
   return found == std::end(sorts) ? kind : found->second;
 }
 
-// Of several faults the one that began last is the likeliest cause.
-std::string_view fault_at(nanoseconds moment, const std::vector<FaultSpan>& faults) {
-  const FaultSpan* last = nullptr;
-  for (const FaultSpan& span : faults) {
-    const bool on = span.injected <= moment && (!span.healed || *span.healed + just_over >= moment);
-    if (on && span.effect && (last == nullptr || span.injected >= last->injected)) last = &span;
-  }
-  return last == nullptr ? "no-fault" : sort_of(last->kind);
-}
-
 }  // namespace
 
 Violation violation_in(const Finding& finding, const std::string& anomaly) {
   const CheckKind kind = check_kind(finding.check);
   // The message of an assertion is its identifier, so its numbers do not vary.
-  Violation violation{finding, stable_words(anomaly, longest_anomaly, /*keeps_digits=*/kind == CheckKind::assertions),
-                      stable_words(anomaly, longest_former_anomaly)};
+  Violation violation{.check = finding.check,
+                      .verdict = finding.verdict,
+                      .anomaly = stable_words(anomaly, /*keeps_digits=*/kind == CheckKind::assertions),
+                      .evidence = finding};
   if (finding.witness) violation.time = finding.witness->completion.time;
+  if (finding.witness && finding.witness->key) violation.keys = {*finding.witness->key};
   if (!anomaly.empty()) return violation;
-  // The former names of these three also stood for lost writes and for crashes. A new entry of a `known` file must not
-  // match those.
   if (finding.witness) {
-    violation.former_anomaly = shape_of(*finding.witness);
-    violation.anomaly = violation.former_anomaly == "stale" ? stale_read_anomaly : violation.former_anomaly;
+    violation.anomaly = shape_of(*finding.witness);
   } else if (kind == CheckKind::liveness) {
     violation.anomaly = "no-recovery";
-  } else if (kind == CheckKind::availability) {
-    violation.anomaly = "outage";
   } else if ((kind == CheckKind::read_back || kind == CheckKind::final_write) && finding.verdict == Verdict::invalid) {
     violation.anomaly = lost_write_anomaly;
   }
   return violation;
 }
 
-std::vector<Violation> crashes_among(const std::vector<NodeExit>& exits, const std::vector<NodeExit>& recorded,
-                                     const RoleHistory& roles) {
-  std::vector<Violation> crashes;
-  for (std::size_t at = 0; at < exits.size(); ++at) {
-    const NodeExit& exit = exits[at];
-    if (exit.expected) continue;
-    crashes.push_back({check_exits({exit}), crash_anomaly(exit),
-                       stable_words(reason_of(recorded.at(at)), longest_former_anomaly), exit.time, exit.node,
-                       crash_report(exit).excerpt});
-    for (const RoleSpan& span : roles.spans()) {
-      if (span.leads() && span.first <= exit.time) crashes.back().was_follower = span.node != exit.node;
-    }
+Violation further_violation(const Finding& finding, const checker::NamedViolation& named) {
+  Violation violation = violation_in({finding.check, finding.verdict, named.sentence}, named.anomaly);
+  violation.interval = named.interval.value_or(checker::Interval());
+  if (named.interval) violation.time = named.interval->to;
+  if (!named.interval && finding.witness) violation.time = finding.witness->completion.time;
+  return violation;
+}
+
+// The last line of a node that exits with an error is likely its message, even if it has no telltale word.
+std::string crash_anomaly(const NodeExit& crash) {
+  const bool has_message = crash_report(crash).cause.empty() && !crash.last_lines.empty() && crash.status.code() != 0;
+  const std::string signature = crash_signature(crash);
+  const std::string message = has_message && signature == "exit" ? line_signature(crash.last_lines.back()) : "";
+  return (message.empty() ? signature : message).substr(0, longest_anomaly);
+}
+
+// Of several faults the one that began last is the likeliest cause.
+std::string_view fault_class_at(nanoseconds moment, const std::vector<FaultSpan>& faults) {
+  const FaultSpan* last = nullptr;
+  for (const FaultSpan& span : faults) {
+    const bool on = span.injected <= moment && (!span.healed || *span.healed + just_over >= moment);
+    if (on && span.effect && (last == nullptr || span.injected >= last->injected)) last = &span;
   }
-  return crashes;
-}
-
-std::vector<Violation> alarms_in(const Finding& finding, const std::vector<std::string>& signatures) {
-  std::vector<Violation> alarms;
-  for (const std::string& detail : finding.details) {  // FILE:LINE: TEXT
-    const std::string text = detail.substr(detail.find(' ') + 1);
-    alarms.push_back({.finding = {finding.check, finding.verdict, alarms.empty() ? finding.summary : detail},
-                      .anomaly = signatures.empty() ? line_signature(text) : signatures.at(alarms.size()),
-                      .former_anomaly = stable_words(detail, longest_former_anomaly),
-                      .lines = {text}});
-  }
-  return alarms;
-}
-
-void call_it_lost_write(Finding& finding) {
-  boost::replace_first(finding.summary, "stale read", "lost write");
-  boost::replace_first(finding.witness->explanation, "Stale read", "Lost write");
-  boost::replace_first(finding.witness->explanation, "The stale read", "The read");
-}
-
-void call_it_lost_write(Violation& violation) {
-  if (violation.anomaly != stale_read_anomaly) return;
-  violation.anomaly = lost_write_anomaly;
-  call_it_lost_write(violation.finding);
-}
-
-std::string fingerprint_of(const std::string& check, const std::string& anomaly, nanoseconds time,
-                           const std::vector<FaultSpan>& faults) {
-  // A sanitizer finds a bug whatever has triggered it.
-  const std::string_view fault = check_kind(check) == CheckKind::sanitizers ? "any-fault" : fault_at(time, faults);
-  return check + (anomaly.empty() ? "" : "/") + anomaly + "/" + std::string(fault);
-}
-
-bool equal_except_for_fault(std::string_view one, std::string_view other) {
-  return one.substr(0, one.rfind('/')) == other.substr(0, other.rfind('/'));
+  return last == nullptr ? "no-fault" : sort_of(last->kind);
 }
 
 }  // namespace ordeal::harness

@@ -10,7 +10,8 @@
 
 #include "harness/record/results/results_json.h"
 #include "harness/report/testing/sample_runs.h"
-#include "harness/verdict/diagnosis/failures.h"
+#include "harness/verdict/stage_findings.h"
+#include "harness/verdict/testing/decided.h"
 
 namespace ordeal::harness {
 namespace {
@@ -23,20 +24,22 @@ using checker::Verdict;
 
 using Anomalies = std::map<std::string, std::string>;
 
-RunFailure first_failure(Results results, const std::vector<FaultSpan>& faults, Anomalies anomalies) {
-  Violations violations;
-  for (const checker::Finding& finding : results.findings)
-    violations[finding.check] = {violation_in(finding, anomalies[finding.check])};
-  violations["exits"] = crashes_among(results.exits, results.exits);
-  if (const auto alarms = std::ranges::find(results.findings, "log-alarms", &checker::Finding::check);
-      alarms != results.findings.end() && !alarms->details.empty())
-    violations["log-alarms"] = alarms_in(*alarms);
-  add_failures(results, violations, faults, {});
-  return results.failures.empty() ? RunFailure() : results.failures.front();
-}
-
-std::string fingerprint_of(const Results& results, const std::vector<FaultSpan>& faults, const Anomalies& anomalies) {
-  return first_failure(results, faults, anomalies).fingerprint;
+std::string fingerprint_of(const Results& recorded, const std::vector<FaultSpan>& faults, Anomalies anomalies) {
+  std::vector<Violation> violations;
+  for (const checker::Finding& finding : recorded.findings) {
+    if (finding.verdict < Verdict::unavailable) continue;
+    if (finding.check == "exits") {
+      std::ranges::move(crashes_among(recorded.exits, {}), std::back_inserter(violations));
+    } else if (finding.check == "log-alarms" && !finding.details.empty()) {  // FILE:LINE: TEXT
+      for (const std::string& line : finding.details) violations.push_back(alarm_with(line.substr(line.find(' ') + 1)));
+    } else {
+      violations.push_back(violation_in(finding, anomalies[finding.check]));
+    }
+  }
+  Results times;
+  times.load_ended = recorded.load_ended;
+  times.seen_online = recorded.seen_online;
+  return decided(violations, {.faults = faults, .results = times}).fingerprint;
 }
 
 Event fingerprint_event(checker::Process process, EventType type, const char* f, Value value,
@@ -116,10 +119,8 @@ TEST(Fingerprint, HasWhatACheckSaysAndTheLastWordsOfANodeWithoutNumbers) {
       {.node = "n2", .expected = true, .status = "signal 9", .last_lines = {}},
       {.node = "n1", .expected = false, .status = "signal 6", .last_lines = {"raft.cc:41: index <= 7 failed"}}};
   EXPECT_EQ(fingerprint_of(results, {}, {}), "exits/index-failed/no-fault");
-  EXPECT_TRUE(is_listed_as("exits/raft-cc-index-failed/no-fault", first_failure(results, {}, {})));
   results.exits.back().last_lines = {"follower in term 7"};
   EXPECT_EQ(fingerprint_of(results, {}, {}), "exits/sigabrt/no-fault");
-  EXPECT_TRUE(is_listed_as("exits/signal/no-fault", first_failure(results, {}, {})));
 }
 
 struct RecordedFailure {
@@ -180,8 +181,14 @@ TEST(Fingerprint, OfARunThatDidNotFailThereIsNone) {
 }
 
 TEST(Fingerprint, AFailureIsTheSameWithFewerFaults) {
-  EXPECT_TRUE(equal_except_for_fault("linearizable/stale-read/nodes", "linearizable/stale-read/links"));
-  EXPECT_FALSE(equal_except_for_fault("linearizable/stale-read/links", "linearizable/unknown-value/links"));
+  const auto without_fault = [](const char* fingerprint) {
+    RunFailure failure{fingerprint};
+    complete_stored(failure);
+    return failure.without_fault();
+  };
+  EXPECT_EQ(without_fault("linearizable/stale-read/nodes"), without_fault("linearizable/stale-read/links"));
+  EXPECT_NE(without_fault("linearizable/stale-read/links"), without_fault("linearizable/unknown-value/links"));
+  EXPECT_EQ(without_fault("convergence/links"), "convergence");
 }
 
 }  // namespace

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <string_view>
 
-#include "harness/verdict/diagnosis/symptom.h"
-
 namespace ordeal::harness {
 namespace {
 
@@ -40,30 +38,31 @@ std::vector<Guess> guess_causes(const FailureFacts& facts, const Experiments& ex
   const auto add_if = [&](bool is_supported, Cause cause) {
     if (is_supported) add(Guess{cause});
   };
-  const auto shows = [&](std::string_view word) { return facts.symptom.find(word) != std::string::npos; };
+  const RunFailure& failure = facts.failure;
   const auto needs_fault = [&](std::string_view kind) { return experiments.needs(Factor::fault_kind, kind); };
   const NearbyEvents& nearby = facts.nearby;
-  const bool cannot_start = facts.symptom.starts_with("crash/") && nearby.just_started;
-  const bool is_inconsistent = anomaly_of_symptom(facts.symptom) == inconsistency_anomaly;
+  const bool cannot_start = failure.kind == FailureKind::crash && nearby.just_started;
+  const bool is_inconsistent = failure.kind == FailureKind::inconsistency;
+  const bool is_of_status = failure.is_of(checker::CheckKind::status);
 
   // Factors that exercise one mechanism.
-  add_if(facts.symptom.starts_with("growth/"), Cause::leak);
+  add_if(failure.is_of(checker::CheckKind::growth), Cause::leak);
   add_if(experiments.needs(Factor::torn_writes) || needs_fault("corrupt-file"), Cause::recovery);
   add_if(experiments.needs(Factor::unsynced_loss), Cause::missing_sync);
   add_if(needs_fault("io-error") || needs_fault("disk-full"), Cause::disk_error);
   add_if(needs_fault("clock"), Cause::clock);
-  add_if(needs_fault("membership") || facts.members_differ, Cause::membership);
+  add_if(needs_fault("membership") || failure.kind == FailureKind::members_differ, Cause::membership);
 
   // What a node was seen to do.
   add(facts.early_commit);
-  add_if(facts.symptom.starts_with("watch/"), Cause::watch);
-  add_if(is_inconsistent && (shows("/retry-") || shows("/applied-twice") || shows("/duplicate-elements")),
+  add_if(failure.check == "watch", Cause::watch);
+  add_if(is_inconsistent && (failure.anomaly == "retry-answered-otherwise" || failure.anomaly == "applied-twice"),
          Cause::duplicate);
-  if (facts.symptom == outage_symptom) add(facts.outage);
+  if (failure.kind == FailureKind::outage) add(facts.outage);
 
   // Factors that also change much else. A restart changes too much: unlike a pause, it drops queued messages.
   add_if(experiments.needs(Factor::knob, "snapshots"), Cause::snapshot);
-  add_if(is_inconsistent && !shows("status/") && experiments.needs(Factor::follower_reads), Cause::follower_read);
+  add_if(is_inconsistent && !is_of_status && experiments.needs(Factor::follower_reads), Cause::follower_read);
   add(facts.stale_read);
   add_if(needs_fault("transfer"), Cause::transfer);
   add_if(is_inconsistent && (experiments.needs_no_fault() || !facts.has_earlier_fault), Cause::state_machine);
@@ -73,7 +72,7 @@ std::vector<Guess> guess_causes(const FailureFacts& facts, const Experiments& ex
   add_if(lacks_data && nearby.ignored_disk_error, Cause::disk_error);
   add_if(lacks_data && nearby.unsynced_loss, Cause::missing_sync);
   add_if(cannot_start, Cause::recovery);
-  add_if(shows("status/states-differ") && nearby.snapshot, Cause::snapshot);
+  add_if(is_of_status && failure.anomaly == "states-differ" && nearby.snapshot, Cause::snapshot);
   return guesses;
 }
 

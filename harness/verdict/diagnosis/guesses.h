@@ -17,13 +17,12 @@
 namespace ordeal::harness {
 
 struct FailureFacts {
-  std::string symptom{};
+  RunFailure failure{};
   std::optional<Guess> early_commit{};  // see ReplicaFacts
   std::optional<Guess> outage{};        // likewise
   std::optional<Guess> stale_read{};    // see stale_read.h
   bool has_lost_write = false;          // a read missed an acknowledged write that was never seen again
   NearbyEvents nearby{};
-  bool members_differ = false;
   bool has_earlier_fault = false;  // at any time
   bool has_slow_disk = false;
 };

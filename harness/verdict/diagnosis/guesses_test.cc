@@ -3,10 +3,15 @@
 #include <gtest/gtest.h>
 
 #include "harness/spec/schema/config_error.h"
-#include "harness/verdict/diagnosis/symptom.h"
 
 namespace ordeal::harness {
 namespace {
+
+RunFailure failure_with(const std::string& symptom) {
+  RunFailure failure{symptom + "/nodes", symptom};
+  complete_stored(failure);
+  return failure;
+}
 
 Experiment needed_factor(Factor factor, const char* subject = "") {
   return {.factor = factor, .subject = subject, .with = {9, 10}, .without = {0, 10}};
@@ -30,8 +35,8 @@ TEST(Experiments, InADamagedFileAreRejected) {
 
 TEST(Guesses, AgreeWithTheFactsAndTheExperiments) {
   using enum Cause;
-  const FailureFacts lost{.symptom = "set/lost", .has_earlier_fault = true};
-  const FailureFacts diverged{.symptom = "status/states-differ",
+  const FailureFacts lost{.failure = failure_with("set/lost"), .has_earlier_fault = true};
+  const FailureFacts diverged{.failure = failure_with("status/states-differ"),
 
                               .nearby = {.snapshot = true},
                               .has_earlier_fault = true};
@@ -51,9 +56,9 @@ TEST(Guesses, AgreeWithTheFactsAndTheExperiments) {
       {lost, {needed_factor(Factor::knob, "elections")}, std::nullopt},
       {lost, {needed_factor(Factor::fault_kind, "io-error")}, disk_error},
       {lost, {unneeded_factor(Factor::any_fault)}, state_machine},
-      {{.symptom = "crash/a", .nearby = {.just_started = true}}, {}, recovery},
-      {{.symptom = "crash/a", .nearby = {.unsynced_loss = true, .just_started = true}}, {}, missing_sync},
-      {{.symptom = "crash/a", .nearby = {.unsynced_loss = true}}, {}, std::nullopt},
+      {{.failure = failure_with("crash/a"), .nearby = {.just_started = true}}, {}, recovery},
+      {{.failure = failure_with("crash/a"), .nearby = {.unsynced_loss = true, .just_started = true}}, {}, missing_sync},
+      {{.failure = failure_with("crash/a"), .nearby = {.unsynced_loss = true}}, {}, std::nullopt},
       {{.has_lost_write = true, .nearby = {.unsynced_loss = true}},
        {unneeded_factor(Factor::unsynced_loss)},
        std::nullopt},
@@ -65,9 +70,9 @@ TEST(Guesses, AgreeWithTheFactsAndTheExperiments) {
       {at_follower, {}, follower_read},
       {at_follower, {unneeded_factor(Factor::follower_reads)}, std::nullopt},
       {acknowledged_alone, {}, early_commit},
-      {{.symptom = "counter/applied-twice"}, {}, duplicate},
-      {{.symptom = "crash/retry-failed"}, {}, std::nullopt},
-      {{.symptom = "outage", .outage = Guess{stuck_leader}}, {}, stuck_leader},
+      {{.failure = failure_with("counter/applied-twice")}, {}, duplicate},
+      {{.failure = failure_with("crash/retry-failed")}, {}, std::nullopt},
+      {{.failure = failure_with("outage"), .outage = Guess{stuck_leader}}, {}, stuck_leader},
   };
   for (const auto& one : cases) {
     const std::vector<Guess> guesses = guess_causes(one.facts, {.all = one.experiments});
@@ -77,16 +82,18 @@ TEST(Guesses, AgreeWithTheFactsAndTheExperiments) {
 }
 
 TEST(Symptoms, BlameACrashForAnOutageButNotForAnInconsistency) {
-  Results results;
-  results.verdict = checker::Verdict::unavailable;
-  results.fingerprint = "liveness/nodes";
-  EXPECT_EQ(symptom_of(results), "outage");
-  results.exits = {{.node = "n1", .expected = false, .status = "signal 6", .last_lines = {"panic: log is empty"}}};
-  EXPECT_TRUE(anomaly_of_symptom(symptom_of(results)).starts_with("crash/"));
-  results.verdict = checker::Verdict::invalid;
-  results.fingerprint = "linearizable/stale/links";
-  EXPECT_EQ(symptom_of(results), "linearizable/stale");
-  EXPECT_EQ(anomaly_of_symptom("linearizable/stale"), anomaly_of_symptom("status/states-differ"));
+  const auto stored = [](const char* fingerprint, const std::vector<NodeExit>& exits) {
+    Results results;
+    results.fingerprint = fingerprint;
+    results.exits = exits;
+    complete_stored(results);
+    return results.failures.at(0);
+  };
+  const NodeExit crash{.node = "n1", .expected = false, .status = "signal 6", .last_lines = {"panic: log is empty"}};
+  EXPECT_EQ(stored("liveness/nodes", {}).symptom, "outage");
+  EXPECT_EQ(stored("liveness/nodes", {crash}).symptom, "crash/panic-log-is-empty");
+  EXPECT_EQ(stored("linearizable/stale/links", {crash}).symptom, "linearizable/stale");
+  EXPECT_EQ(stored("linearizable/stale/links", {}).family(), stored("status/states-differ/nodes", {}).family());
 }
 
 TEST(Symptoms, OfInconsistenciesAreTheSameFailureOnlyIfACheckFailedInBoth) {
@@ -95,6 +102,8 @@ TEST(Symptoms, OfInconsistenciesAreTheSameFailureOnlyIfACheckFailedInBoth) {
   stale.findings = {{"linearizable", checker::Verdict::invalid}};
   diverged.fingerprint = "status/states-differ/nodes";
   diverged.findings = {{"status", checker::Verdict::invalid}, {"linearizable", checker::Verdict::valid}};
+  complete_stored(stale);
+  complete_stored(diverged);
   EXPECT_FALSE(is_same_failure(stale, diverged));
   diverged.findings.back().verdict = checker::Verdict::invalid;
   EXPECT_TRUE(is_same_failure(stale, diverged));

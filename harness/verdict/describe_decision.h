@@ -1,0 +1,20 @@
+// Puts a decision into sentences and fingerprints. Nothing that it writes is read again to reach a verdict. Pure; any
+// thread.
+
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/record/events/fault_spans.h"
+#include "harness/record/results/results.h"
+#include "harness/verdict/decide.h"
+
+namespace ordeal::harness {
+
+// Sets the verdict, the findings, the failures and their fingerprints. New failures come before those that match
+// `known`, and then urgency_of() decides. If the finding of the first failure begins with another one, sets the title.
+void describe_decision(const Decision& decision, const RunEvidence& evidence, const std::vector<FaultSpan>& faults,
+                       const std::vector<std::string>& known, Results& results);
+
+}  // namespace ordeal::harness

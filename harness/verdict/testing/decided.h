@@ -1,0 +1,41 @@
+// For tests: builds the evidence of a run, and has it decided.
+
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "harness/record/logs/crash_signature.h"
+#include "harness/verdict/describe_decision.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
+
+namespace ordeal::harness {
+
+inline Violation alarm_with(const std::string& line) {
+  return {.check = "log-alarms",
+          .anomaly = line_signature(line),
+          .node = "n1",
+          .lines = {line},
+          .evidence = {"log-alarms", checker::Verdict::invalid, line}};
+}
+
+struct DecisionContext {
+  std::vector<Excuse> excuses{};
+  std::vector<FaultSpan> faults{};
+  std::vector<std::string> known{};
+  Results results{};
+};
+
+inline Results decided(const std::vector<Violation>& violations, DecisionContext context = {}) {
+  RunEvidence evidence{.violations = violations};
+  for (const Violation& one : violations) {
+    if (std::ranges::count(evidence.obligations, one.check, &checker::Finding::check) == 0)
+      evidence.obligations.push_back({one.check});
+  }
+  describe_decision(decide(evidence.violations, context.excuses, evidence.obligations), evidence, context.faults,
+                    context.known, context.results);
+  return context.results;
+}
+
+}  // namespace ordeal::harness
