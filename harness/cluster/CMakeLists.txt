@@ -10,7 +10,7 @@ harness_library(cluster
     hosts/node_setup.cc
     leader/leader_inference.cc leader/leader_tracker.cc leader/packet_classifier.cc leader/peer_capture.cc
     groups/group_list.cc groups/group_watch.cc groups/supervisor.cc
-    nodes/bring_up.cc nodes/cluster_access.cc nodes/expected_crashes.cc nodes/launch.cc nodes/node_changes.cc
+    nodes/bring_up.cc nodes/cluster_access.cc nodes/expected_exits.cc nodes/launch.cc nodes/node_changes.cc
     nodes/node_clocks.cc nodes/node_description.cc nodes/node_ends.cc nodes/node_log.cc nodes/node_probes.cc nodes/node_processes.cc
     nodes/node_starts.cc nodes/opened_files.cc nodes/output_pipes.cc nodes/process_table.cc nodes/setup_steps.cc nodes/start_log.cc
     probes/cluster_observer.cc probes/node_probe.cc probes/packet_recorder.cc probes/probe_cache.cc

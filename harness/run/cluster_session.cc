@@ -241,10 +241,20 @@ void ClusterSession::restart_ended_nodes() {
 void ClusterSession::start_nodes_that_are_down() {
   rethrow_failures();
   control_.restart_crashed();
+  const std::lock_guard lock(restart_mutex_);
   for (const nemesis::Node& node : cluster_.nodes()) {
     // A node that has forgotten its vote and its log could break safety, and the run has recorded its exit anyway.
     if (!cluster_.processes(node).empty() || target_.is_volatile) continue;
     say(fmt::format("restarting {}, which had exited", node));
+    cluster_.start(node);
+  }
+}
+
+void ClusterSession::restart_declared_exits(const nemesis::Nodes& except) {
+  const std::lock_guard lock(restart_mutex_);
+  for (const nemesis::Node& node : cluster_.nodes()) {
+    if (!restarts_nodes_ || except.contains(node) || !cluster_.has_exited_by_design(node)) continue;
+    say(fmt::format("restarting {}, which has exited with one of its exit-messages", node));
     cluster_.start(node);
   }
 }
@@ -286,6 +296,10 @@ void ClusterSession::read_at_the_end(const std::vector<workloads::Operation>& re
 }
 
 void ClusterSession::end_history() {
+  {
+    const std::lock_guard lock(restart_mutex_);
+    restarts_nodes_ = false;
+  }
   observer().stop_recording();
   cluster_.group_watch().stop();
   machine_.stop();

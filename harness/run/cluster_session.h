@@ -80,6 +80,8 @@ class ClusterSession {
   // Call it when all faults are healed. Also starts nodes again that ended by themselves.
   void restart_ended_nodes();
   void start_nodes_that_are_down();  // likewise, without marking the end of the faults
+  // As a supervisor would, restarts the nodes that have exited with one of the target's `exit-messages`. Any thread.
+  void restart_declared_exits(const nemesis::Nodes& except);
   // Reads `probe` at every node until it answers. Process numbers from `first_process` on must be unused.
   // False: a node did not recover.
   bool await_recovery(const workloads::Operation& probe, checker::Process first_process,
@@ -121,6 +123,8 @@ class ClusterSession {
   bool checks_need_samples() const;
 
   const SessionOptions options_;
+  std::mutex restart_mutex_;
+  bool restarts_nodes_ = true;  // guarded by the mutex above
   mutable std::mutex cluster_failure_mutex_;
   std::exception_ptr cluster_failure_;  // what node_exited() caught; guarded by the mutex above
   std::atomic<bool> lost_a_node_ = false;

@@ -176,8 +176,8 @@ void HostedNodes::permit_exit(const nemesis::Node& node, std::string_view why) {
   ask(node, {{"do", "permit-exit"}, {"why", std::string(why)}}).get();
 }
 
-void HostedNodes::expect_removal(const nemesis::Node& node) {
-  ask(node, {{"do", "expect-removal"}}).get();
+void HostedNodes::expect_removal(const nemesis::Node& node, bool was_rejected) {
+  ask(node, {{"do", "expect-removal"}, {"rejected", was_rejected ? 1 : 0}}).get();
 }
 
 nemesis::Nodes HostedNodes::running() const {
@@ -287,7 +287,8 @@ void HostedNodes::hear(const nemesis::Node& node, const Frame& event) {
                    .time = clock_(),
                    .expected = event.number("expected") > 0,
                    .status = event.text("status"),
-                   .last_lines = event.strings("last_lines")});
+                   .last_lines = event.strings("last_lines"),
+                   .declared_message = event.text("declared")});
 }
 
 // Appends a part of a file; the parts arrive in their order.

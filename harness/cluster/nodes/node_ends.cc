@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <cassert>
 #include <tuple>
@@ -21,9 +20,6 @@
 #include "harness/cluster/nodes/node_life.h"
 #include "harness/cluster/nodes/process_table.h"
 #include "harness/cluster/probes/resource_usage.h"
-#include "harness/record/events/crash_report.h"
-#include "harness/record/events/reason_for_end.h"
-#include "harness/record/logs/log_tail.h"
 #include "harness/text/json_field.h"
 #include "nemesis/inject/process/program_seen.h"
 #include "os/process.h"
@@ -69,37 +65,27 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
   exit.status = os::describe_status(wait_status);
   {
     const std::lock_guard lock(mutex_);
-    exit.expected = (node.exit_wanted || node.may_end || node.joining) && !os::is_crash(wait_status);
+    exit.expected =
+        (node.exit_wanted || node.may_end() || node.joining || node.has_halted) && !os::is_crash(wait_status);
     // Stopping is the right response to a failed write, and abort() is how C and C++ programs panic. There is no time
     // limit, because a crash handler or a core dump can take seconds.
     exit.expected |= WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGABRT && node.may_abort;
     if (node.has_halted && exit.expected) exit.status = "halted";  // The signal was not the node's doing.
   }
-  if (exit.expected && WIFEXITED(wait_status) && panicked_while_stopping(node, WEXITSTATUS(wait_status)))
-    exit.expected = false;
-  const bool may_be_failpoint = !exit.expected && (!os::is_crash(wait_status) || WTERMSIG(wait_status) == SIGABRT);
-  if (const auto crash = may_be_failpoint ? expected_crash(node) : std::nullopt) {
+  if (exit.expected && has_panicked(node, exit.status)) exit.expected = false;
+  const bool may_be_intended = !exit.expected && (!os::is_crash(wait_status) || WTERMSIG(wait_status) == SIGABRT);
+  if (const auto crash = may_be_intended ? expected_crash(node) : std::nullopt) {
     exit.last_lines = {crash->line};
     const std::lock_guard lock(mutex_);
     exit.expected = node.awaits_restart = true;
   }
-  if (!exit.expected) exit.last_lines = node.log.last_lines();
+  const bool is_explained = !exit.expected && may_be_intended && explain_exit(node, exit);
+  if (!exit.expected || !exit.declared_message.empty()) exit.last_lines = node.log.last_lines();
   node.log.mark(fmt::format("{} (pid {}) ended at {:.3f} s: {}{}", node.name(), pid, in_seconds(exit.time), exit.status,
-                            exit.expected ? "" : unexpected_mark));
+                            is_explained    ? explained_mark
+                            : exit.expected ? ""
+                                            : unexpected_mark));
   tell_end(node, exit);
-}
-
-// Many runtimes end a panic with an ordinary exit status, as do many servers after the stop signal.
-bool NodeProcesses::panicked_while_stopping(const Node& node, int code) const {
-  std::unique_lock lock(mutex_);
-  if (!node.exit_wanted || node.may_end || node.joining || code == 0 || code == 128 + target_.stop_signal) return false;
-  const NodeLog::Position from = node.before_stop;
-  lock.unlock();
-  return std::ranges::any_of(node.log.lines_after(from, 200), [&](const std::vector<std::string>& lines) {
-    const std::string status = os::describe_status(W_EXITCODE(code, 0));
-    const CrashReport report = crash_report({.node = {}, .status = status, .last_lines = lines});
-    return is_crash_exit(status, report.excerpt) && report.cause.find("LeakSanitizer") == std::string::npos;
-  });
 }
 
 void NodeProcesses::tell_end(Node& node, const NodeExit& exit) {
@@ -148,49 +134,6 @@ void NodeProcesses::expect_exit(const nemesis::Node& name) {
   const std::lock_guard lock(mutex_);
   const bool lives = node.starting || (node.running && !os::has_ended(node.session));
   if (lives && !std::exchange(node.exit_wanted, true)) node.before_stop = end;  // otherwise it has ended by itself
-}
-
-void NodeProcesses::permit_exit(const nemesis::Node& name, std::string_view why) {
-  Node& node = at(name);
-  {
-    const std::lock_guard lock(mutex_);
-    const bool lives = node.starting || (node.running && !os::has_ended(node.session));
-    if (lives && why == disk_error_injected) node.may_abort = true;
-    if (!lives || std::exchange(node.may_end, true)) return;
-  }
-  node.log.mark(fmt::format("from {:.3f} s on {}{}{}", in_seconds(clock_()), node.name(), may_end_mark, why));
-  if (!target_.halt_messages.empty()) asio::co_spawn(monitor_->loop, kill_when_halted(node), asio::detached);
-}
-
-// A node that waits for its operator is as correct as one that exits, and all checks know how to treat an exit.
-asio::awaitable<void> NodeProcesses::kill_when_halted(Node& node) {
-  asio::steady_timer timer(monitor_->loop);
-  std::map<std::pair<std::filesystem::path, std::string>, LogTail> tails;
-  while (true) {
-    timer.expires_after(milliseconds(20));
-    co_await timer.async_wait(asio::use_awaitable);
-    if (const std::lock_guard lock(mutex_); !node.may_end || !(node.running || node.starting)) co_return;
-    for (const std::filesystem::path& log : outputs(node.name())) {
-      for (const std::string& message : target_.halt_messages) {
-        if (!tails.contains({log, message})) tails.try_emplace({log, message}, log, present_life(log));
-        if (!tails.at({log, message}).wrote(message)) continue;
-        node.log.mark(fmt::format("killing {}, which has logged one of its halt-messages", node.name()));
-        std::unique_lock lock(mutex_);
-        node.has_halted = true;
-        lock.unlock();
-        co_return signal_all_of(node, SIGKILL);
-      }
-    }
-  }
-}
-
-void NodeProcesses::expect_removal(const nemesis::Node& name) {
-  Node& node = at(name);
-  {
-    const std::lock_guard lock(mutex_);
-    node.removing = true;
-  }
-  permit_exit(name, being_removed);
 }
 
 std::optional<os::ExitStatus> NodeProcesses::await_exit(const nemesis::Node& name, milliseconds within) {

@@ -60,9 +60,14 @@ struct NodeProcesses::Node {
   bool running = false;
   bool elsewhere = false;  // `session` is a process of another machine
   bool exit_wanted = false;
-  NodeLog::Position before_stop{};                      // the end of the output when `exit_wanted` was set
-  bool may_abort = false;                               // in response to a disk error
-  bool may_end = false;                                 // it may end by itself without being blamed
+  NodeLog::Position before_stop{};  // the end of the output when `exit_wanted` was set
+  // Why it may end by itself without being blamed.
+  bool may_abort = false;  // in response to a disk error, until it has survived that
+  bool is_damaged = false;
+  bool is_leaving = false, may_stay = false;               // the second: its removal was rejected
+  int permits = 0;                                         // how often one of these was set
+  std::optional<NodeLog::Position> survived_disk_error{};  // the end of the output at that time
+  bool may_end() const { return may_abort || is_damaged || is_leaving; }
   bool has_halted = false;                              // it was killed after one of its halt messages
   bool removing = false;                                // its removal was asked for, and may have been done
   std::map<std::string, std::string> expected_crashes;  // the role for each pattern; see expect_crash()

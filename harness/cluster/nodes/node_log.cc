@@ -31,7 +31,7 @@ os::Descriptor append_mark(const std::filesystem::path& path, std::string_view t
 
 // The stacks of a hundred goroutines fit into the default of `farthest`, which is in bytes.
 std::vector<std::string> tail(const std::filesystem::path& path, std::uint64_t begin, std::size_t at_most,
-                              std::uint64_t farthest = 64 << 10) {
+                              std::uint64_t farthest = 64 << 10, bool keeps_stacks = true) {
   if (at_most == 0) return {};
   const os::Descriptor file = os::open_file(path);
   const std::uint64_t from = std::max(begin + farthest, file.size()) - farthest;
@@ -40,10 +40,13 @@ std::vector<std::string> tail(const std::filesystem::path& path, std::uint64_t b
   std::string_view rest = bytes;
   // Leaves out the rest of a line that began before `from`.
   if (from > begin && rest.find('\n') < rest.size()) rest.remove_prefix(rest.find('\n') + 1);
-  while (!rest.empty()) {
+  constexpr int max_frames = 60;  // in a row; a deep stack would push its own message out of the last lines
+  for (int frames = 0; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
-    if (!line.starts_with(harness_mark) && !is_raft_event(line)) lines.push_back(printable(line));
+    frames = line.starts_with('\t') || line.starts_with("  ") ? frames + 1 : 0;
+    if ((keeps_stacks || frames <= max_frames) && !line.starts_with(harness_mark) && !is_raft_event(line))
+      lines.push_back(printable(line));
   }
   if (lines.size() <= at_most) return lines;
   const std::size_t last = lines.size() - at_most;
@@ -89,7 +92,8 @@ NodeLog::Position NodeLog::end() const {
 std::array<std::vector<std::string>, 2> NodeLog::lines_after(const Position& position, std::size_t at_most) const {
   flush();
   const auto of = [&](std::size_t i) {
-    return tail(folder_ / log_files[i], std::max(begin_[i].load(), position[i]), at_most, /*farthest=*/64 << 20);
+    return tail(folder_ / log_files[i], std::max(begin_[i].load(), position[i]), at_most, /*farthest=*/64 << 20,
+                /*keeps_stacks=*/false);
   };
   return {of(0), of(1)};
 }

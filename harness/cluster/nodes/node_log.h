@@ -39,7 +39,7 @@ class NodeLog {
 
   using Position = std::array<std::uint64_t, 2>;
   Position end() const;
-  // Like last_lines(), but for each file, because the order between the two is unknown.
+  // Like last_lines(), but for each file, because the order between the two is unknown. Deep stacks are cut short.
   std::array<std::vector<std::string>, 2> lines_after(const Position& position, std::size_t at_most) const;
 
  private:

@@ -151,15 +151,18 @@ class NodeProcesses : public nemesis::Cluster {
   void program_ended(const nemesis::Node& node) override;
   void expect_exit(const nemesis::Node& node) override;
   // Allows the node to end by itself in its present life, because something was done to it. An exit without a crash is
-  // then expected, and what it writes from now on is no alarm (log_alarms.h).
+  // then expected, and what it writes from now on is no alarm (log_alarms.h). After a disk error, that ends once the
+  // node has kept serving for some seconds, except for what mentions the error.
   virtual void permit_exit(const nemesis::Node& node, std::string_view why);
   // The same in all its lives until start_anew(), because its removal from the members was asked for: a server that is
-  // down then learns of it only when it starts again.
-  virtual void expect_removal(const nemesis::Node& node);
+  // down then learns of it only when it starts again. If the request `was_rejected`, the permit of that request ends
+  // once the node has kept serving.
+  virtual void expect_removal(const nemesis::Node& node, bool was_rejected);
   // From now on, a log line that matches the pattern is no alarm, and a crash with it is expected. Such an exit has
   // that line as its `last_lines`. This outlasts a restart, which may come just before the failpoint is enabled.
   void expect_crash(const nemesis::Node& node, const std::string& role, const std::string& pattern);
-  void restart_after_expected_crashes();  // throws like start()
+  void restart_after_expected_crashes();                       // throws like start()
+  bool has_exited_by_design(const nemesis::Node& node) const;  // and is down, but may be started again
   std::optional<os::ExitStatus> await_exit(const nemesis::Node& node, std::chrono::milliseconds within) override;
   std::optional<os::ExitStatus> end_of(const nemesis::Node& node) override;
   // Same command line and data folder as before, unless set_version() changed something. First kills what is left of
@@ -211,7 +214,9 @@ class NodeProcesses : public nemesis::Cluster {
   std::optional<ExpectedCrash> expected_crash(const Node& node) const;
   boost::asio::awaitable<void> watch_for_survival(Node& node);
   boost::asio::awaitable<void> kill_when_halted(Node& node);
-  bool panicked_while_stopping(const Node& node, int code) const;
+  boost::asio::awaitable<void> end_permits_of_survivor(Node& node);
+  bool has_panicked(const Node& node, const os::ExitStatus& status) const;
+  bool explain_exit(const Node& node, NodeExit& exit) const;
   void tell_end(Node& node, const NodeExit& exit);
   pid_t life_of(const Node& node) const;
   void signal_all_of(const Node& node, int signal) const;

@@ -83,6 +83,8 @@ void NodeProcesses::launch_one(Node& node) {
   const std::string mark =
       fmt::format("{}{} at {:.3f} s: {}", starting_mark, node.name(), in_seconds(clock_()), fmt::join(arguments, " "));
   if (target.raft_events && !prepared) node.log.mark(fmt::format("{}{}", new_server_mark, variables.id));
+  for (const ExitMessage& declared : node.starts == 0 ? target.exit_messages : std::vector<ExitMessage>())
+    node.log.mark(std::string(exit_message_mark) + declared.message);
   const std::array<os::Descriptor, 2> logs = node.log.open_for_start(mark);
   const os::Descriptor disk_socket(node.intercept_calls(controls_clocks_, intercepts_reads_));
   os::Command program{.arguments = arguments,
@@ -99,8 +101,8 @@ void NodeProcesses::launch_one(Node& node) {
     const std::lock_guard lock(mutex_);
     node.starting = true;
     node.exit_wanted = false;
-    node.may_end = false;
-    node.may_abort = false;
+    node.may_abort = node.is_damaged = node.is_leaving = node.may_stay = false;
+    node.survived_disk_error.reset();
     node.has_halted = false;
     node.awaits_restart = false;
     return node.removing;

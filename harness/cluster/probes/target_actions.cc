@@ -117,7 +117,7 @@ nemesis::Reply TargetControl::effect_of(const nemesis::PerformedAction& action) 
   const ActionSpec& declared = target_.actions.at(action.name);
   if ((declared.exits.empty() && !declared.hit) || (declared.points && action.point.empty())) return action.reply;
   for (const NodeExit& exit : exits_since(action)) {
-    if (!exit.expected || exit.last_lines.empty() || declared.exits.empty()) continue;
+    if (!exit.expected || exit.last_lines.empty() || !exit.declared_message.empty() || declared.exits.empty()) continue;
     if (RE2::PartialMatch(exit.last_lines.front(), compiled_pattern(crash_pattern(declared, action.point))))
       return {.accepted = true, .said = "the node crashed as expected: " + exit.last_lines.front()};
   }

@@ -144,7 +144,7 @@ nemesis::Reply TargetControl::remove(const nemesis::Node& asked, const nemesis::
   // The node may end before the answer arrives, or learn of its removal in a later life.
   if (target_.members->removed_ends) nodes_.permit_exit(member.node, being_removed);
   nemesis::Reply reply = send(target_.members->remove, asked, member, within);
-  if (target_.members->removed_ends && (reply.accepted || reply.in_doubt)) nodes_.expect_removal(member.node);
+  if (target_.members->removed_ends) nodes_.expect_removal(member.node, !reply.accepted && !reply.in_doubt);
   return reply;
 }
 

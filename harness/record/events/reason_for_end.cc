@@ -50,6 +50,13 @@ std::optional<std::size_t> last_with(const std::vector<std::string>& lines, std:
   return std::nullopt;
 }
 
+constexpr int max_ordinary_lines = 10;  // other threads may log until the process ends
+
+bool is_of_stack(const std::string& line) {
+  static const RE2 of_stack(R"(^($|\s|goroutine |created by |\S+\(.*\)$))");
+  return RE2::PartialMatch(line, of_stack);
+}
+
 }  // namespace
 
 std::optional<std::size_t> line_that_says_why(const std::vector<std::string>& lines) {
@@ -72,21 +79,48 @@ bool is_crash_exit(const os::ExitStatus& status, const std::vector<std::string>&
   return status.code() && last_with(last_lines, runtime_crashes).has_value();
 }
 
+bool is_programming_error(const std::string& cause) {
+  static const RE2 mistake(
+      R"(^Exception in thread ".*" java\.lang\.(NullPointer|\w*IndexOutOfBounds|ClassCast|Arithmetic)Exception\b|)"
+      R"(^(Attribute|Index|Key|Name|Reference|Type|UnboundLocal|ZeroDivision)Error\b)");
+  return RE2::PartialMatch(cause, mistake);
+}
+
+bool mentions_disk_error(std::string_view line) {
+  static const RE2 error(
+      R"((?i:input/output error|\bi/o error|no space left|disk is full)|\b(EIO|ENOSPC)\b|(os error|[Ee]rrno) (5|28)\b)");
+  return RE2::PartialMatch({line.data(), line.size()}, error);
+}
+
+bool ends_with_message(const std::vector<std::string>& lines, const std::string& message) {
+  int ordinary_lines = 0;
+  for (auto line = lines.rbegin(); line != lines.rend() && ordinary_lines < max_ordinary_lines; ++line) {
+    if (line->find(message) != std::string::npos) return true;
+    if (last_with({*line}, runtime_crashes) || line->find("Assertion `") != std::string::npos) break;
+    if (!is_of_stack(*line)) ++ordinary_lines;
+  }
+  return false;
+}
+
 std::optional<std::string> final_crash_line(const std::vector<std::string>& lines,
                                             const std::vector<std::string>& other_stream, const std::string& pattern) {
   const auto announces_crash = [&](const std::string& line) {
     return !RE2::PartialMatch(line, compiled_pattern(pattern)) &&
            (last_with({line}, announcements) || last_with({line}, runtime_crashes));
   };
-  static const RE2 of_stack(R"(^($|\s|goroutine |created by |\S+\(.*\)$))");
-  constexpr int max_ordinary_lines = 10;  // other threads may log until the process ends
+  static const RE2 of_launcher(R"((?i)(status|code|signal|\] error):? \d+\)?\.?$)");   // it only passes the exit on
+  const bool has_panicked = std::ranges::any_of(lines, [&](const std::string& line) {  // which no Go program survives
+    return line.starts_with("panic: ") && RE2::PartialMatch(line, compiled_pattern(pattern));
+  });
   int ordinary_lines = 0;
   for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
     if (RE2::PartialMatch(*line, compiled_pattern(pattern)))
       return std::ranges::any_of(other_stream, announces_crash) ? std::nullopt : std::optional(*line);
-    if (RE2::PartialMatch(*line, of_stack)) continue;
+    if (is_of_stack(*line)) continue;
     if (announces_crash(*line)) break;
-    if (++ordinary_lines > max_ordinary_lines || (line == lines.rbegin() && last_with({*line}, complaints))) break;
+    const bool is_other_cause = line == lines.rbegin() && last_with({*line}, complaints) &&
+                                !RE2::PartialMatch(*line, of_launcher) && !has_panicked;
+    if (++ordinary_lines > max_ordinary_lines || is_other_cause) break;
   }
   return std::nullopt;
 }

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "os/exit_status.h"
@@ -31,6 +32,14 @@ bool is_crash_exit(const os::ExitStatus& status, const std::vector<std::string>&
 // Like is_crash_exit(), but false if the last lines blame the command line or the machine, since some programs abort or
 // panic when they reject an option or cannot bind a port.
 bool crashed_during_setup(const os::ExitStatus& status, const std::vector<std::string>& last_lines);
+
+// Whether the cause of an exit is an exception that only a mistake in the program can raise.
+bool is_programming_error(const std::string& cause);
+
+bool mentions_disk_error(std::string_view line);  // one that ordeal injects: EIO or ENOSPC
+
+// Whether one of the last ten lines, apart from stack traces, contains the message, and no panic follows it.
+bool ends_with_message(const std::vector<std::string>& lines, const std::string& message);
 
 // The last line that matches the regular expression, unless later lines show that the program ended for another reason,
 // or `other_stream`, which it wrote at about the same time, announces another crash.

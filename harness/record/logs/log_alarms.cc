@@ -17,9 +17,11 @@
 #include <iomanip>
 #include <memory>
 #include <set>
+#include <span>
 #include <stdexcept>
 #include <string_view>
 
+#include "harness/record/events/reason_for_end.h"
 #include "harness/record/logs/crash_signature.h"
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/redaction/printable.h"
@@ -89,7 +91,9 @@ class Scanner {
     const bool is_in_report = !in_pieces_ && !line_found_ && continues_panic_report(report_, pending_);
     if (is_in_report) report_.push_back(printable(redacted(pending_)));
     if (!is_in_report) end_report();
-    if (!in_pieces_ && pending_.starts_with(harness_mark)) {
+    const bool is_mark = !in_pieces_ && pending_.starts_with(harness_mark);
+    if (!is_mark) note_explanation();
+    if (is_mark) {
       read_mark(std::string_view(pending_).substr(harness_mark.size()));
     } else if (std::ranges::any_of(expected_crashes_,
                                    [&](const auto& one) { return RE2::PartialMatch(pending_, *one); })) {
@@ -122,11 +126,31 @@ class Scanner {
     found_.pop_back();
   }
 
+  // A report of a disk error may begin a few lines before it names the error.
+  void note_explanation() {
+    constexpr std::size_t heading = 3;
+    const auto is_logged = [&](const std::string& message) { return pending_.find(message) != std::string::npos; };
+    if (std::ranges::any_of(exit_messages_, is_logged)) explained_from_ = line_;
+    if (has_survived_ && mentions_disk_error(pending_)) explained_from_ = line_ - std::min(line_, heading);
+  }
+
   // Reads a line of the harness. If the node crashed, nothing in that life is excused, whatever was done to it.
   void read_mark(std::string_view mark) {
     if (mark.starts_with(starting_mark)) {
       permitted_because_.clear();
       life_began_ = found_.size();
+      has_survived_ = false;
+      explained_from_ = SIZE_MAX;
+    } else if (mark == survival_mark) {
+      has_survived_ |= std::exchange(permitted_because_, "") == disk_error_injected;
+      life_began_ = found_.size();  // a later crash has nothing to do with the alarms so far
+    } else if (mark.starts_with(exit_message_mark)) {
+      exit_messages_.emplace(mark.substr(exit_message_mark.size()));
+    } else if (mark.ends_with(explained_mark)) {
+      for (LogAlarm& alarm : std::span(found_).subspan(life_began_)) {
+        if (alarm.line >= explained_from_ && alarm.permitted_because.empty())
+          alarm.permitted_because = "it announces an expected exit";
+      }
     } else if (mark.starts_with(expected_crash_mark)) {
       expected_crashes_.push_back(
           std::make_shared<RE2>(std::string(mark.substr(expected_crash_mark.size())), RE2::Quiet));
@@ -168,8 +192,12 @@ class Scanner {
     if (continues && !text.ends_with("...")) text += "...";
     end_report();
     report_ = {text};
-    found_.push_back(
-        {.node = {}, .file = {}, .line = line_, .text = std::move(text), .permitted_because = permitted_because_});
+    const bool is_late_disk_error = has_survived_ && mentions_disk_error(piece);
+    found_.push_back({.node = {},
+                      .file = {},
+                      .line = line_,
+                      .text = std::move(text),
+                      .permitted_because = is_late_disk_error ? std::string(disk_error_injected) : permitted_because_});
   }
 
   const AlarmMatcher& alarms_;
@@ -188,6 +216,9 @@ class Scanner {
   std::size_t counted_ = 0;        // how many of found_ are not permitted
   std::size_t life_began_ = 0;     // index in found_ of the first alarm in the node's present life
   std::string permitted_because_;  // applies to what the node writes now
+  bool has_survived_ = false;      // a disk error, in this life
+  std::set<std::string> exit_messages_;
+  std::size_t explained_from_ = SIZE_MAX;  // the line at which the node last began to announce such an exit
 };
 
 std::vector<LogAlarm> scan_file(const std::filesystem::path& file, Scanner scanner) {

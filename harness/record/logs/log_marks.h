@@ -15,6 +15,10 @@ inline constexpr std::string_view starting_mark = "starting ";  // at the beginn
 inline constexpr std::string_view disk_error_injected = "a disk error was injected";  // a reason why a node may end
 inline constexpr std::string_view may_end_mark = " may end: ";                        // followed by the reason
 inline constexpr std::string_view expected_crash_mark = "an action may crash the node with ";  // followed by a pattern
+inline constexpr std::string_view exit_message_mark = "the node may exit by design with ";  // followed by the message
+inline constexpr std::string_view survival_mark = "the node has kept serving, so it may no longer end";
+inline constexpr std::string_view explained_mark =
+    ", as it announced";  // at the end: with an exit message or a disk error
 inline constexpr std::string_view being_removed = "it is being removed";
 inline constexpr std::string_view unexpected_mark =
     ", unexpectedly";  // at the end, when a node ended for no known reason

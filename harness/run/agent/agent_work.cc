@@ -169,7 +169,7 @@ class Agent {
     if (what == "resources") return {{"usage", checker::to_string(to_map(nodes_->resources(node_)))}};
     if (what == "retire") nodes_->retire(node_);
     if (what == "permit-exit") nodes_->permit_exit(node_, question.text("why"));
-    if (what == "expect-removal") nodes_->expect_removal(node_);
+    if (what == "expect-removal") nodes_->expect_removal(node_, question.number("rejected") > 0);
     if (what == "say-if-running") return {{"running", nodes_->running().contains(node_) ? 1 : 0}};
     if (what == "watch-syncs") watch_syncs(id, question);
     if (what == "unwatch-syncs") nodes_->unwatch_syncs(node_, id);
@@ -290,6 +290,7 @@ class Agent {
     tell({{{"event", "ended"},
            {"expected", exit.expected ? 1 : 0},
            {"status", exit.status.text()},
+           {"declared", exit.declared_message},
            {"last_lines", boost::json::value_from(exit.last_lines)}}});
   }
 

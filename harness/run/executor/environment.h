@@ -40,6 +40,8 @@ struct Environment {
   std::function<void(const std::vector<nemesis::Point>&)> save_points = [](const auto&) {};  // as in points_file.h
   std::function<void()> before_corruption = [] {};                                           // any thread
   std::function<bool()> faults_are_suspended = [] { return false; };                         // any thread
+  // Called every now and then, while no fault begins or ends, with the nodes whose processes or disks a fault affects.
+  std::function<void(const nemesis::Nodes& affected)> restart_nodes{};
 };
 
 struct BulkCounts {

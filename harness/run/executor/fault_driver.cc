@@ -18,6 +18,7 @@ using namespace std::chrono_literals;
 
 constexpr auto target_poll_interval = 50ms;
 constexpr auto trigger_poll_interval = 1ms;
+constexpr auto restart_interval = 200ms;
 
 bool names_targets(const script::Inject& step) {
   return !step.nodes.empty() || step.links;
@@ -92,7 +93,15 @@ std::string to_string(const FaultState& fault) {
 FaultDriver::FaultDriver(Environment environment)
     : environment_(std::move(environment)), task_(environment_.scheduler.start([this] {
         const std::lock_guard lock(acting_);
-        return aborted_ || healing_all_ ? Scheduler::never : advance();
+        const Time next = aborted_ || healing_all_ ? Scheduler::never : advance();
+        if (!environment_.restart_nodes) return next;
+        nemesis::Nodes affected;
+        for (const FaultState& fault : active()) {
+          if (fault.aim.links.empty() && fault.aim.grudge.empty())
+            affected.insert(fault.aim.nodes.begin(), fault.aim.nodes.end());
+        }
+        environment_.restart_nodes(affected);
+        return std::min(next, now() + restart_interval);
       })) {
   environment_.control.roster.on_voters_changed = [&recorder = environment_.recorder](const nemesis::Nodes& voters) {
     recorder.record(voters_event(voters));

@@ -31,7 +31,9 @@ RecoveryReport await_recovery_of(NodeProcesses& cluster, AskOptions options, con
     if (refuses(cluster, node, refusal_within)) refusing.insert(node);
   }
   std::erase_if(options.endpoints, [&](const Endpoint& endpoint) { return refusing.contains(endpoint.node); });
-  options.has_ended = [&](const nemesis::Node& node) { return cluster.await_exit(node, 0ms).has_value(); };
+  options.has_ended = [&](const nemesis::Node& node) {
+    return cluster.await_exit(node, 0ms) && !cluster.has_exited_by_design(node);
+  };
   RecoveryReport report{.nodes = {}, .next_process = options.first_process};
 
   if (!options.endpoints.empty()) report = await_recovery(options, read, within, recorder);
