@@ -47,7 +47,8 @@ void NodeSockets::handle(const seccomp_notif& call, const CallListener& listener
   std::optional<int> error;
   if (copy != copies_.end()) {
     if (call.data.nr != SYS_listen) error = bind_or_connect(call, copy->second.socket.get());
-    if (call.data.nr != SYS_bind && error != ECONNREFUSED) copies_.erase(copy);  // a refused socket may try again
+    const bool may_retry = error == ECONNREFUSED || error == ETIMEDOUT;
+    if (call.data.nr != SYS_bind && !may_retry) copies_.erase(copy);
   } else if (call.data.nr == SYS_bind && name_in(call).address().value_or(SocketAddress()).port != 0) {
     relay_.may_be_bypassed = true;  // it is no TCP socket
   }

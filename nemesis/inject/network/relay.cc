@@ -122,12 +122,12 @@ class RelayPump {
     }
   }
 
-  // Without acknowledgments, TCP completes no handshake, and stops after its initial window.
+  // Without acknowledgments, TCP stops after its initial window.
   bool is_cut(Stream& stream, const Stream& back, const RelayedSegment& segment) {
     constexpr int initial_window = 10;
     if (matches(segment.header, RuleSet::Action::drop)) return true;
     if (!matches(back.header, RuleSet::Action::drop)) stream.unacknowledged = -1;
-    return ++stream.unacknowledged > (segment.kind == Kind::open ? 0 : initial_window);
+    return ++stream.unacknowledged > initial_window;
   }
 
   // False: the connection is reset.
@@ -142,11 +142,6 @@ class RelayPump {
         return true;
       }
       if (segment.kind == Kind::reset) return false;
-      if (segment.kind == Kind::open) {
-        call_with_address(::connect, sink, segment.header.to, segment.header.to_port);  // a read reports a failure
-        back.is_reading = true;
-        continue;
-      }
       // Also for the end, because a shutdown would abort a connection that is still being opened.
       const ssize_t sent = ::send(sink, segment.bytes.data(), segment.bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
       if (sent < 0 && errno != EAGAIN) {
@@ -234,15 +229,11 @@ int Relay::connect(int socket, std::uint32_t from, std::uint32_t to, std::uint16
   forth.header = {from, to, from_port, port, 0, 0, 0, RelayedSegment::data_flags};
   back.header = {to, from, port, from_port, 0, 0, 0, RelayedSegment::data_flags};
   RelayPump pump(*state_);
-  if (pump.matches(forth.header, RuleSet::Action::drop) || pump.matches(back.header, RuleSet::Action::drop)) {
-    back.is_reading = false;
-    forth.segments.push_back(
-        std::make_shared<RelayedSegment>(RelayedSegment{RelayedSegment::Kind::open, {}, forth.header}));
-  } else {  // the loopback device refuses at once
-    const int error = call_with_address(::connect, back.source.get(), to, port);
-    const int refusal = error == EINPROGRESS ? integer_option(back.source.get(), SO_ERROR) : error;
-    if (refusal != 0) return refusal;
-  }
+  if (pump.matches(forth.header, RuleSet::Action::drop) || pump.matches(back.header, RuleSet::Action::drop))
+    return ETIMEDOUT;
+  const int error = call_with_address(::connect, back.source.get(), to, port);  // the loopback device refuses at once
+  const int refusal = error == EINPROGRESS ? integer_option(back.source.get(), SO_ERROR) : error;
+  if (refusal != 0) return refusal;
   const int listener = state_->hosts[to].listener.get();
   const SocketName entrance({to, port_of_socket(listener)}, integer_option(socket, SO_DOMAIN));
   const int result = ::connect(socket, entrance.get(), entrance.size()) == 0 ? 0 : errno;

@@ -6,7 +6,7 @@
 //
 //   n1 -> segments 7, 8, 9 -> watch -> impair (holds 8) -> drop -> n2 receives 7; 9 waits for 8
 //
-// It differs from a real network as any TCP proxy does: connect() succeeds during a partition, no keepalive expires,
+// It differs from a real network: during a partition connect() times out at once, no keepalive expires,
 // and the peer of an outgoing socket has another port. UDP and the clients' connections do not pass through it.
 
 #pragma once

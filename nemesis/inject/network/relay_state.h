@@ -18,7 +18,7 @@
 namespace ordeal::nemesis {
 
 struct RelayedSegment {
-  enum class Kind : std::uint8_t { open, data, end, reset };
+  enum class Kind : std::uint8_t { data, end, reset };
   static constexpr std::uint8_t reset_flag = 0x04, data_flags = 0x18;  // of TCP
 
   void retransmit() {

@@ -83,14 +83,15 @@ TEST_F(RelayedConnection, DeliversNothingAcrossAPartitionAndEverythingAfterIt) {
   EXPECT_EQ(peer.read_rest(), "held");
 }
 
-TEST_F(RelayedConnection, ReachesTheServerOnlyAfterAPartition) {
+TEST_F(RelayedConnection, TimesOutDuringAPartitionAndSucceedsAfterIt) {
   at_n2_->add(cut_);
+  EXPECT_EQ(dial(), ETIMEDOUT);
+  EXPECT_EQ(at_n2_->dropped(cut_)[n1], 1);
+  EXPECT_FALSE(is_readable(server_.get()));
+  at_n2_->remove(cut_);
   ASSERT_EQ(dial(), 0);
   client_.write_all("late");
   client_.close();
-  await_drops(cut_, 3);
-  EXPECT_FALSE(is_readable(server_.get()));
-  at_n2_->remove(cut_);
   EXPECT_EQ(accepted().read_rest(), "late");
 }
 
