@@ -66,6 +66,19 @@ void leave_out_optional(Plan& plan, const Capabilities& capabilities, Optional o
   std::erase_if(plan.nemesis.faults, is_ruled_out);
 }
 
+// A correct lease may rely on the monotonic clock.
+constexpr const char* breaks_leases =
+    "the target declares `leases: always`, which a fault of the monotonic clock may break";
+
+void keep_monotonic_clocks(Plan& plan, Fit& result) {
+  for (nemesis::FaultSpec& fault : plan.nemesis.faults) {
+    auto* clock = std::get_if<nemesis::ClockSpec>(&fault.what);
+    const std::vector wall{nemesis::AffectedClock::wall};
+    if (clock != nullptr && std::exchange(clock->clocks, wall) != wall)
+      result.notes.push_back(fmt::format("changing only the wall clock: {}", breaks_leases));
+  }
+}
+
 }  // namespace
 
 Fit fit(Script& script, const Capabilities& capabilities, Optional optional) {
@@ -73,6 +86,7 @@ Fit fit(Script& script, const Capabilities& capabilities, Optional optional) {
   const Plan& settings = script.settings;
   Fit result;
   leave_out_optional(script.settings, capabilities, optional, result);
+  if (target.always_reads_by_lease) keep_monotonic_clocks(script.settings, result);
   fit_membership_to_group(script.settings.nemesis.faults, target);
   const auto add = [&](const Lack& lack, const char* setting, const std::string& text) {
     if (std::ranges::count(result.obstacles, text, &Obstacle::text) == 0)
@@ -92,6 +106,10 @@ Fit fit(Script& script, const Capabilities& capabilities, Optional optional) {
       add({}, "", fmt::format("the target file defines no knobs.{}.{}, which the scenario needs", knob, choice));
   }
   for (const Step& step : script.steps) {
+    const auto* inject = std::get_if<Inject>(&step.action);
+    const auto* clock = inject != nullptr ? std::get_if<nemesis::ClockChange>(&inject->fault) : nullptr;
+    if (target.always_reads_by_lease && clock != nullptr && clock->strikes_monotonic())
+      add({Lack::Kind::excluded}, "", fmt::format("line {}: {}; use clock: wall", step.line, breaks_leases));
     std::optional<Lack> lack;
     state_needs(step, target, [&]<typename Need>(const Need& what) {
       if (lack || !(lack = capabilities.lack_of(what))) return;

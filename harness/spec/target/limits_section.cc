@@ -117,7 +117,7 @@ void describe_limits(Keys& keys, Target& target) {
   keys.add("storage", target.is_volatile, a_choice("storage", {{"disk", false}, {"memory", true}}),
            "With `memory`, the system [keeps nothing on disk](#limits)");
   keys.add("leases", target.always_reads_by_lease, a_choice("lease policy", {{"on-request", false}, {"always", true}}),
-           "With `always`, reads in every mode may rely on a lease, so generated tests change only wall clocks");
+           "With `always`, reads in every mode may rely on a lease, so clock faults change only wall clocks");
   keys.add("quorums", target.has_flexible_quorums,
            a_choice("kind of quorum", {{"majority", false}, {"flexible", true}}),
            "With `flexible`, scenarios allow two of four voters to commit");
