@@ -9,6 +9,7 @@
 #include "checker/pipeline/check_kind.h"
 #include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/directory/test_files.h"
+#include "harness/record/logs/log_limit.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/run/before_start.h"
 #include "harness/run/load/run_adapter.h"
@@ -51,6 +52,14 @@ void announce_run(const Test& test, const RunDirectory& directory) {
   os::log_info("run directory {}", as_typed(directory.path()));
 }
 
+// A harness redacts them when it stops the nodes, unless it has crashed or the simulator has ended it.
+void redact_logs(const RunDirectory& folder, const Target& target) {
+  std::error_code no_nodes;
+  for (const std::filesystem::path& node : std::filesystem::directory_iterator(folder.path() / "nodes", no_nodes))
+    compact_logs(node, AlarmMatcher(target.log_alarms, target.log_alarm_patterns));
+  redact_file(folder.path() / "adapter.log");
+}
+
 EndedRun attempt_test(const Test& test, const RunOptions& options) {
   const Plan& plan = test.settings();
   const Target& target = test.target.target;
@@ -82,7 +91,11 @@ EndedRun attempt_test(const Test& test, const RunOptions& options) {
     return simulates ? run_simulated(folder, test, {input, std::string(options.ordeal_version)}, cluster)
                      : cluster(folder, [] {});
   };
-  return {folder.path(), run_in_sandbox_with_log(folder, inside, network)};
+  std::optional<SecretsOfChildren> secrets(std::in_place);
+  const int code = run_in_sandbox_with_log(folder, inside, network);
+  secrets.reset();
+  if (code > static_cast<int>(ExitCode::inconclusive)) redact_logs(folder, target);
+  return {folder.path(), code};
 }
 
 bool only_missed_a_state(const RunOutcome& outcome) {

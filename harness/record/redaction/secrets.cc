@@ -5,10 +5,15 @@
 #include <unistd.h>
 
 #include <fmt/format.h>
+#include <sys/mman.h>
+
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <cctype>
+#include <cstring>
 #include <mutex>
+#include <system_error>
+#include <utility>
 
 #include "harness/transport/base64.h"
 #include "harness/transport/url.h"
@@ -26,6 +31,23 @@ RedactorAccess process_redactor() {
   static std::mutex mutex;
   static Redactor redactor;
   return {std::unique_lock(mutex), redactor};
+}
+
+// Secrets in memory that forked processes share. Each is a letter for its kind, its text, and a zero byte.
+constexpr std::size_t shared_size = 4 << 20;  // only touched pages take memory
+char* shared_secrets = nullptr;
+constexpr char declared_kind = 'd', recognized_kind = 'r';
+
+// The caller must hold the lock of the redactor.
+void share_secret(char kind, const std::string& value) {
+  if (shared_secrets == nullptr) return;
+  const std::string entry = kind + value;
+  char* next = shared_secrets;
+  for (; *next != '\0'; next += std::strlen(next) + 1) {
+    if (entry == next) return;
+  }
+  if (entry.size() + 2 < shared_size - static_cast<std::size_t>(next - shared_secrets))
+    entry.copy(next, std::strlen(entry.c_str()));
 }
 
 bool is_whole_word_at(std::string_view text, std::size_t at, std::string_view word) {
@@ -120,11 +142,29 @@ std::string Redactor::with_numbered_secrets(std::string_view text) const {
 }
 
 void add_secret(const std::string& value) {
-  process_redactor().locked.add_secret(value);
+  const RedactorAccess redactor = process_redactor();
+  redactor.locked.add_secret(value);
+  share_secret(declared_kind, value);
 }
 
 void add_credentials(const Credentials& values) {
-  process_redactor().locked.add_credentials(values);
+  const RedactorAccess redactor = process_redactor();
+  redactor.locked.add_credentials(values);
+  for (const std::string& value : values) share_secret(recognized_kind, value);
+}
+
+SecretsOfChildren::SecretsOfChildren() {
+  void* const memory =
+      ::mmap(nullptr, shared_size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+  if (memory == MAP_FAILED) throw std::system_error(errno, std::generic_category(), "cannot map memory for secrets");
+  shared_secrets = static_cast<char*>(memory);
+}
+
+SecretsOfChildren::~SecretsOfChildren() {
+  const RedactorAccess redactor = process_redactor();
+  for (const char* next = shared_secrets; *next != '\0'; next += std::strlen(next) + 1)
+    *next == declared_kind ? redactor.locked.add_secret(next + 1) : redactor.locked.add_credentials({next + 1});
+  ::munmap(std::exchange(shared_secrets, nullptr), shared_size);
 }
 
 bool has_secrets() {

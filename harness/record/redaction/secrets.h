@@ -52,6 +52,16 @@ void add_secret(const std::string& value);
 void add_credentials(const Credentials& values);
 bool has_secrets();
 
+// At its end, this process learns the secrets of the processes that it has forked meanwhile, which must have ended. So
+// it can redact what a killed child has left. At most one may exist.
+class SecretsOfChildren {
+ public:
+  SecretsOfChildren();
+  ~SecretsOfChildren();
+  SecretsOfChildren(const SecretsOfChildren&) = delete;
+  SecretsOfChildren& operator=(const SecretsOfChildren&) = delete;
+};
+
 std::string redacted(std::string_view text);
 
 // Also overwrites what only this text reveals as a credential, such as a session token in a response.
