@@ -5,6 +5,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <span>
 
@@ -68,7 +69,8 @@ CommandFailure failure_of_exit(const CommandEvent& command) {
     static const RE2 statement(R"(^    .*\bassert\b)");
     return {Verdict::invalid, "failed an assertion", line + (line == "AssertionError" ? last_match(statement) : "")};
   }
-  if (command.status.came_from_outside() || command.status.means_signal(SIGKILL))
+  if (std::ranges::any_of(std::array{SIGHUP, SIGINT, SIGKILL, SIGTERM},
+                          [&](int one) { return command.status.means_signal(one); }))
     return {Verdict::unknown, "was killed" + status, "",
             "look for a `kill 0`, a lack of memory, or a computation beyond `test.within`"};
   if (command.status.code() == 124) return {Verdict::unknown, "was ended by timeout(1)" + status};

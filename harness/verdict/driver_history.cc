@@ -144,11 +144,22 @@ checker::CheckResult check_driver_history(const DriverHistorySpec& spec, const R
   }
   const std::unique_ptr<checker::ByteSink> operations = open_sink(run.operations());
   bool has_written = false;
+  int failed_writes = 0;  // since the last successful one, and the last fault
+  nanoseconds healed{-1};
+  for (const FaultSpan& fault : digest.faults()) {
+    if (fault.effect && clock.is_known) healed = std::max(healed, fault.healed.value_or(fault.injected));
+  }
   checked.history->for_all([&](Event event) {
     if (event.process == checker::nemesis_process) return;
     place(event);
+    const bool writes = !checker::only_observes(event.f) && event.f != "get";
+    // Other operations, such as a compare-and-set, also fail in a healthy system.
+    const bool must_succeed = event.f == "write" || event.f == "put" || event.f == "add" || event.f == "append" ||
+                              event.f == "enqueue" || event.f == "send";
+    if (must_succeed && event.type != checker::EventType::invoke && event.time > healed) ++failed_writes;
     if (event.type == checker::EventType::ok) {
-      has_written |= !checker::only_observes(event.f) && event.f != "get";
+      has_written |= writes;
+      if (writes) failed_writes = 0;
       last_success = std::max(last_success, std::optional(clock.is_known ? event.time : results.ended));
     }
     digest.observe(event);
@@ -158,6 +169,12 @@ checker::CheckResult check_driver_history(const DriverHistorySpec& spec, const R
   if (finding.verdict == Verdict::valid && !has_written) {
     finding.verdict = Verdict::not_exercised;
     finding.summary = "the history has no successful write; look at the errors in operations.jsonl";
+  } else if (constexpr int decisive_failures = 3;
+             finding.verdict == Verdict::valid && failed_writes >= decisive_failures) {
+    finding.verdict = Verdict::not_exercised;
+    finding.summary = fmt::format(
+        "the last {} writes failed, although all faults were healed; look at the errors in operations.jsonl",
+        failed_writes);
   }
   return result;
 } catch (const std::exception& error) {
