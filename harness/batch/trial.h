@@ -42,7 +42,7 @@ struct TrialOptions {
   bool keeps_passed = false;
 };
 
-// A run shows `failure` if is_same_failure() in symptom.h says so. nullopt: every failure counts.
+// A run shows `failure` if is_same_failure() in results.h says so. nullopt: every failure counts.
 Tally trial(const Test& test, const std::optional<Results>& failure, const TrialOptions& options);
 
 }  // namespace ordeal::harness
