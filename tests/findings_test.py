@@ -2,8 +2,9 @@
 """Tests that a known failure hides nothing, that green means tested, and that red is true: findings_test.py ORDEAL"""
 import json
 import sys
+from pathlib import Path
 
-from verdict_laws_test import LOAD, POWER_FAILURE, READ, TOPOLOGIES, URL, Project, fault, main, sidecar, write
+from verdict_laws_test import LOAD, ORDEAL, POWER_FAILURE, READ, TOPOLOGIES, URL, Project, fault, main, sidecar, write
 
 PATIENT_READ = {"invoke": {**READ["invoke"], "expect": ["ok", "fail", "info"]}}
 COMMANDS = {"driver": ["${here}/launch", "drive"], "verifier": ["${here}/launch", "verify"], "within": "10s"}
@@ -59,9 +60,24 @@ class KnownFailures(Findings):
 
     def test_a_known_stale_read_hides_no_loss_that_later_writes_overwrite(self):
         test = self.plan(6, fault("power-failure", ["n1"], 3), workload={**LOAD["workload"], "keys": 10})
-        for traits, code in (["stale-early"], 0), (["forgets"], 1), (["stale-early", "forgets"], 1):
+        for traits, code in [(["stale-early"], 0), (["forgets"], 1), (["stale-early", "forgets"], 1),
+                             (["sometimes-stale"], 0), (["sometimes-stale", "forgets"], 1)]:
             self.build(*traits)
             self.campaign_that_knows(code, test, "linearizable/stale-read/*", says="`linearizable/lost-write`" * code)
+
+    def test_a_known_anomaly_hides_no_other_of_the_same_check(self):
+        self.target(status="/status")
+        for trait, says in [(None, "1 known"), ("diverges", "new `status/states-differ"),
+                            ("two-leaders", "new `status/two-leaders")]:
+            self.build("term-falls", trait)
+            self.campaign_that_knows(1 if trait else 0, self.plan(4), "status/term-fell/*", says=says)
+
+    def test_a_known_panic_does_not_make_up_for_a_build_that_cannot_start(self):
+        test = self.plan(4, fault("kill", ["n3"], 3))
+        for trait, code in ("panics-at-restart", 0), ("panics-at-start", 2):
+            self.build(trait)
+            self.campaign_that_knows(code, test, "exits/panic-assignment-to-entry-in-nil-map/*",
+                                     says="before any write had succeeded" if code else "1 known")
 
     def test_a_known_alarm_does_not_make_up_for_a_test_that_did_not_work(self):
         self.target(**{"log-alarms": ["slow apply"]})
@@ -90,14 +106,11 @@ class KnownFailures(Findings):
             fingerprints.add(self.results()["fingerprint"])
         self.assertEqual(len(fingerprints), 2)
 
-    def test_an_entry_of_an_earlier_version_excuses_only_what_it_matched(self):
-        self.target(**{"log-alarms": ["slow apply"]})
-        alarm = "log-alarms/nodes-n-stderr-log-warn-slow-apply-loop/*"
-        for traits, entry, code in [(["warns"], alarm, 0), (["warns", "forgets"], alarm, 1),
-                                    (["panics-at-restart"], "liveness/nodes", 0),
-                                    (["forgets"], "linearizable/stale/nodes", 0)]:
-            self.build(*traits)
-            self.campaign_that_knows(code, self.restart(), entry, says="1 known.* replace the entry")
+    def test_an_entry_that_matches_nothing_excuses_nothing_and_is_listed(self):
+        self.build("forgets")
+        self.campaign_that_knows(1, self.restart(), "linearizable/stale/nodes",
+                                 says="1 new failure.* unused entry of the known failures: `linearizable/stale/nodes`")
+        self.assertEqual(json.loads(self.summary())["unused_known"], ["linearizable/stale/nodes"])
 
     def test_the_next_command_shrinks_the_new_failure(self):
         self.build("sometimes-stale", "panics-at-restart")
@@ -128,6 +141,45 @@ class Green(Findings):
         self.expect(2, *self.campaign(*tests, seeds=[1, 2, 3]),
                     says="none of the 3 runs of kill was conclusive: commands: .* 3 runs with kill faults")
         self.expect(0, *self.campaign(*tests, seeds=[1, 2]), says="2 inconclusive")
+
+    def test_a_verifier_that_never_starts_makes_a_campaign_incomplete(self):
+        driver = "until [ -e $ORDEAL_STOP_FILE ]; do curl -sm 1 --noproxy '*' http://10.77.0.1:8100/id; sleep 0.1; done"
+        (self.root / "tests").mkdir()
+        self.target(test={"template": "${here}/tests"})
+        for verifier, code in ("true", 0), (f"{sys.executable} -ISc 'import kv_library'", 2):
+            for name, script in ("serial_driver_a", driver), ("eventually_health", "true"), ("finally_data", verifier):
+                (self.root / "tests" / name).write_text(f"#!/bin/sh\n{script}\n")
+                (self.root / "tests" / name).chmod(0o755)
+            self.expect(code, *self.campaign(self.plan(2, fault("pause", ["n1"], 0.2)), seeds=list(range(6))),
+                        says="none of the .* finally_data was conclusive" if code else "passed")
+
+    def test_a_history_must_end_with_a_successful_write(self):
+        for last, code in ("ok", 0), ("fail", 2):
+            events = [{"process": 0, "type": kind, "f": "write", "value": value}
+                      for value, outcome in enumerate(["ok", last, last, last]) for kind in ("invoke", outcome)]
+            (self.root / "writes.jsonl").write_text("\n".join(map(json.dumps, events)))
+            self.target(test={"setup": ["cp", "${here}/writes.jsonl", "."], "history": "writes.jsonl",
+                              "driver": ["${here}/launch", "drive"]})
+            self.simulate(code, self.plan(2, fault("pause", ["n1"], 1)), says="last 3 writes failed" * bool(code))
+
+    def test_without_namespaces_a_partition_stops_new_connections(self):
+        self.environment = {"ORDEAL_ISOLATION": "none"}
+        read = {"invoke": {**PATIENT_READ["invoke"], "at": "n2"}}
+        test = self.scenario(write(1), read, {"cut": {"as": "c", "between": "n1", "and": "n2"}}, write(2), read,
+                             {"heal": "c"}, nodes=3)
+        for trait, code in (None, 0), ("falls-back", 1):
+            self.build(trait)
+            self.expect(code, "scenario", test, says="stale read" * code)
+
+    def test_the_log_of_a_run_that_the_simulator_rejects_shows_no_secret(self):
+        (self.root / "password").write_text("open-sesame-77")
+        self.build("logs-password", "needs-ipc")
+        self.target(setup=[{"when": "before-start", "at": "first", "command": ["cat", "${here}/password"],
+                            "capture": {"password": {"matches": "(.+)"}}}])
+        self.simulate(255, self.scenario({"disk-full": {"as": "f", "nodes": "n1"}}, write(1, expect=["ok", "fail"])))
+        stored = b"".join(file.read_bytes() for file in (self.root / "store").rglob("*") if file.is_file())
+        self.assertIn(b"joining with", stored)
+        self.assertNotIn(b"open-sesame", stored)
 
     def test_entries_that_never_ran_are_named_and_the_page_is_amber(self):
         tests = self.scenario(write(1), {"sleep": "3s"}, name="first"), self.scenario(write(1), name="second")
@@ -183,6 +235,47 @@ class Green(Findings):
             self.expect(code, "scenario", test, *flags)
 
 
+class Exits(Findings):
+    def test_a_disk_error_excuses_only_itself_once_the_node_has_survived_it(self):
+        self.target(**{"log-alarms": ["slow apply", "FATAL"]})
+        for trait, code, says in [(None, 0, ""), ("notices-error-late", 0, ""), ("panics-late", 1, "exits/panic-nil"),
+                                  ("aborts-late", 1, "exits/"), ("warns-late", 1, "log-alarms/warn-slow")]:
+            with self.subTest(trait):
+                self.build(trait)
+                self.simulate(code, self.plan(14, fault("io-error", ["n1"], 1, 0.5, calls=["write"]), rate=20), says)
+
+    def test_a_member_must_not_panic_while_it_joins_or_leaves(self):
+        raftd, panic = Path(ORDEAL).with_name("raftd"), "printf 'panic: out of range\\n\\ngoroutine 7:\\n' >&2; exit 2"
+        server = self.root / "server"
+        self.save("target", {"extends": "raftd", "binary": "${here}/server", "calibration": "off",
+                             "environment": {"NODE": "${node-dir}"}, "log-alarms": []})
+        removal = {"membership": {"kinds": ["remove-leader"], "at": "1s", "duration": "2s"}}
+        for script, code in [
+                (f'exec {raftd} "$@"', 0),
+                (f'case "$*" in *--join*) mkdir "$NODE/../crashed" && {{ {panic}; }};; esac; exec {raftd} "$@"', 1),
+                (f'{raftd} "$@" & until grep -qs "was removed" "$NODE"/*.log; do sleep 0.1; done; {panic}', 1)]:
+            with self.subTest(script):
+                server.write_text(f"#!/bin/sh\n{script}\n")
+                server.chmod(0o755)
+                self.simulate(code, self.plan(5, removal, nodes=4), says="exits/panic-out-of-range" * code)
+
+    def test_a_declared_exit_is_correct_only_with_its_message_and_under_its_condition(self):
+        isolation = self.scenario(write(1), {"sleep": "1s"}, {"cut": {"as": "c", "between": "n2", "and": ["n1", "n3"]}},
+                                  {"sleep": "4s"}, {"heal": "c"}, READ, nodes=3)
+        quiet = self.plan(14, rate=20)
+        for trait, when, test, code in [("gives-up", None, isolation, 1), ("gives-up", "no-quorum", isolation, 0),
+                                        ("gives-up", "fault", isolation, 0), ("exits-fatally", "always", isolation, 1),
+                                        ("gives-up-and-panics", "always", isolation, 1),
+                                        ("gives-up-late", "no-quorum", quiet, 1), ("gives-up-late", "fault", quiet, 1),
+                                        ("gives-up-late", "always", quiet, 0)]:
+            with self.subTest((trait, when)):
+                self.build(trait)
+                declared = [{"message": "too many failed votes", "when": when}] if when else None
+                self.target(**{"exit-messages": declared, "log-alarms": ["FATAL"]})
+                self.simulate(code, test, says=r"exits\b.* n. exited" * code)
+                self.expect(code, "check", "store/latest")
+
+
 class Red(Findings):
     def test_a_write_that_is_gone_for_good_is_not_called_a_stale_read(self):
         self.build("forgets")
@@ -211,11 +304,26 @@ class Red(Findings):
             self.target(actions={"slow": {"do": [{"http": URL + path}]}})
             self.simulate(code, self.scenario(*steps))
 
-    def test_a_long_stack_does_not_hide_the_line_of_a_failpoint(self):
-        self.build("crashes-at-failpoint", "dumps")
+    def test_neither_a_long_stack_nor_a_launcher_hides_the_line_of_a_failpoint(self):
         self.target(actions={"crash": {"do": [{"http": URL + "enable/beforeWrite"}], "exits": "failpoint beforeWrite",
                                        "undo": [{"http": URL + "id"}]}})
-        self.simulate(0, self.plan(4, fault("action", ["n1"], 1, 0.5)))
+        for traits, code in [(["dumps"], 0), (["has-deep-stack"], 0), (["has-launcher"], 0),
+                             (["has-launcher", "fails-twice"], 1)]:
+            self.build("crashes-at-failpoint", *traits)
+            self.simulate(code, self.plan(4, fault("action", ["n1"], 1, 0.5)))
+
+    def test_clock_faults_respect_the_leases_of_a_target(self):
+        requests = {"write": {"method": "PUT", "url": "/kv/${key}", "body": '{"value": "${value}"}'},
+                    "read": {"url": "/kv/${key}?read=lease", "value": "/value",
+                             "responses": [{"is": "absent", "status": 404}]}}
+        span = {"at": "1s", "duration": "2s"}
+        test = self.plan(4, {"clock": {"targets": ["leader"], "kinds": ["freeze"], **span}},
+                         {"partition": {"kinds": ["isolate-leader"], **span}}, clients=9, rate=100, timeout="200ms")
+        for leases, code, says in ("on-request", 1, "stale read"), ("always", 0, "only the wall clock"):
+            self.target(binary="raftd", http=requests, leases=leases, disk=None, **{"raft-events": None},
+                        command=["${binary}", "--id=${id}", "--cluster=${nodes:{id}={ip}:7100}", "--data=${data}",
+                                 "--client-address=${ip}:8100"])
+            self.expect(code, "run", test, "--deterministic", "--seed=1", "--test-count=4", "--jobs=1", says=says)
 
     def test_without_namespaces_udp_makes_an_outage_after_a_partition_inconclusive(self):
         self.environment = {"ORDEAL_ISOLATION": "none"}

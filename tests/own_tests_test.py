@@ -63,6 +63,7 @@ class Commands(Raftd):
                 ({"setup": ["false"]}, 1, "UNAVAILABLE.*setup reported a failure"),
                 ({"verifier": shell("echo waiting; sleep 99")}, 2, r"did not exit within 5 s.*\| waiting"),
                 ({"verifier": shell("while :; do :; done"), "within": "1s"}, 2, "verifier was killed"),
+                ({"verifier": shell("sh -c 'kill $$'; exit $?")}, 2, "UNKNOWN.*verifier"),
                 ({"driver": ["sleep", "99"]}, 2, "driver did not exit.*ORDEAL_STOP_FILE"),
                 ({"verifier": ["./check"]}, 2, r"verifier could not start.*\$\{here\}"),
                 ({"verifier": ["sh", "check.sh"]}, 2, "verifier could not start"),
@@ -268,7 +269,7 @@ class Obligations(Raftd):
 
     def test_a_known_failed_test_hides_no_other(self):
         for known, tests, code in [("verifier-testa-lost", "A", 0), ("verifier-testa-lost", "A B", 1),
-                                   ("verifier-fail", "B", 0)]:  # the name of earlier versions
+                                   ("verifier-fail", "B", 1)]:
             (self.root / "known.yaml").write_text(f"- failure: commands/{known}/*")
             self.commands(verifier=shell(f"printf -- '--- FAIL: Test%s (0s)\\n  a_test.go:1: lost\\n' {tests}; "
                                          "echo FAIL; false"))

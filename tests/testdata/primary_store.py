@@ -66,6 +66,11 @@ def panic(message):
     os._exit(2)
 
 
+def end_with(*lines):
+    os.write(2, "".join(line + "\n" for line in lines).encode())
+    os._exit(1)
+
+
 class Node:
     def __init__(self, name, primary):
         self.name, self.primary = name, primary
@@ -94,7 +99,7 @@ class Node:
             self.leads_from = time.monotonic() + 22
         if "aborts" in TRAITS and self.has_restarted:
             os.abort()
-        if "panics-at-restart" in TRAITS and self.has_restarted:
+        if "panics-at-restart" in TRAITS and self.has_restarted or "panics-at-start" in TRAITS:
             panic("assignment to entry in nil map")
         if "leaderless" in TRAITS and self.has_restarted:
             self.leads_from = float("inf")
@@ -112,6 +117,16 @@ class Node:
             after(2, os.abort)
         if "n2-panics-later" in TRAITS and not self.has_restarted and self.name == "n2":
             after(1.9, lambda: os.write(2, b"panic: index out of range\n") and time.sleep(0.2) or os._exit(2))
+        for trait, *action in [("panics-late", panic, "nil pointer"), ("aborts-late", os.abort),
+                               ("warns-late", os.write, 2, b"WARN slow apply loop\n"),
+                               ("notices-error-late", end_with, "FATAL cannot compact: input/output error"),
+                               ("gives-up-late", end_with, "too many failed votes", "FATAL exit")]:
+            if trait in TRAITS and not self.has_restarted and self.name == "n1":
+                after(12, *action)
+        if TRAITS & {"gives-up", "exits-fatally", "gives-up-and-panics"} and self.name == "n2":
+            after(1, self.give_up_when_isolated)
+        if "logs-password" in TRAITS:
+            print("joining with", open(HERE + "/password").read(), file=sys.stderr)
         if "races-once" in TRAITS and not os.path.exists(HERE + "/raced"):
             os.makedirs(HERE + "/raced", exist_ok=True)
             TRAITS.add("races")
@@ -133,6 +148,14 @@ class Node:
         fields = ['"raft":"vote"', '"term":1', f'"for":"server-of-{choice}"']
         print("{%s}" % ",".join(sorted(fields) if "sorts-keys" in TRAITS else fields), flush=True)
 
+    def give_up_when_isolated(self):
+        try:
+            while call(self.primary, "/id", timeout=0.5):
+                time.sleep(0.1)
+        except OSError:
+            os.write(2, b"lost the listener\n" if "exits-fatally" in TRAITS else b"too many failed votes\n")
+            panic("nil pointer") if "gives-up-and-panics" in TRAITS else end_with("FATAL exit")
+
     def reach(self, point):
         if point not in self.failpoints:
             return
@@ -146,6 +169,9 @@ class Node:
             os.write(stream, f"panic: failpoint {point} [recovered]\n\tpanic: job failed\n".encode())
             os.write(3 - stream, b"FATAL: checksum mismatch\n" * ("fails-elsewhere" in TRAITS))
             os.write(2, b"\ngoroutine 9 [select]:\nmain.run()\n\t/src/peer.go:120 +0x1d\n" * 5000 * ("dumps" in TRAITS))
+            os.write(2, b"\tat kv.storage.segments.SegmentWriter.append(SegmentWriter.java:214)\n" * 1000
+                     * ("has-deep-stack" in TRAITS))
+            os.write(2, b"start.sh: the server failed with status 2\n" * ("has-launcher" in TRAITS))
             os.write(2, b"fatal error: bug\n" * ("fails-twice" in TRAITS))
             os.write(2, b"ERROR hash mismatch\n" * ("fails-later" in TRAITS))
             os._exit(2)
@@ -202,6 +228,12 @@ class Node:
         role = "leader" if self.name == "n1" and time.monotonic() >= self.leads_from else "follower"
         if "minimal-status" in TRAITS:
             return f'{{"role":"{role}","term":{0 if "term-0" in TRAITS else 1}}}'
+        if TRAITS & {"term-falls", "diverges", "two-leaders"}:
+            age = time.monotonic() - self.started
+            term = 2 if "term-falls" in TRAITS and self.name == "n2" and 1 < age < 1.5 else 1
+            state = "b" if "diverges" in TRAITS and self.name == "n3" and age > 2.5 else "a"
+            role = "leader" if "two-leaders" in TRAITS and self.name == "n3" and 2.5 < age < 3 else role
+            return f'{{"role":"{role}","term":{term},"commit_index":9,"applied_index":9,"state_hash":"{state}"}}'
         if TRAITS & {"advances", "n3-lags"}:
             index = int(10 * (time.monotonic() - self.started))
         if "n3-lags" in TRAITS and self.name == "n3" and index > 5:
@@ -209,6 +241,17 @@ class Node:
             index = 5
         return (f'{{"name":"g{slot}","members":["n1","n2","n3"],"leader":"n1","slot":{slot},"slots":2,'
                 f'"role":"{role}","term":1,"commit_index":{index}}}')
+
+    def forward(self, path):
+        if "falls-back" in TRAITS:
+            probe = socket.socket()
+            probe.settimeout(0.3)
+            is_unreachable = probe.connect_ex((self.primary, PORT))
+            probe.close()
+            if is_unreachable:
+                return self.cache.get(path, (503, "-"))
+        self.cache[path] = call(self.primary, path)
+        return self.cache[path]
 
     def respond(self, path):
         if self.is_dying:
@@ -221,7 +264,7 @@ class Node:
         if verb in ("read", "write"):
             if "rejects-clients" in TRAITS:
                 os.abort()
-            return getattr(self, verb)(*arguments) if self.name == "n1" else call(self.primary, path)
+            return getattr(self, verb)(*arguments) if self.name == "n1" else self.forward(path)
         pages = {"status": self.status(0), "groups": f"[{self.status(0)},{self.status(1)}]",
                  "id": "server-of-" + self.name, "points": "beforeWrite,unreachable,$(unsafe),"}
         return (200, pages[verb]) if verb in pages else (404, "-")
