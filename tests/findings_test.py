@@ -72,6 +72,13 @@ class KnownFailures(Findings):
             self.build("term-falls", trait)
             self.campaign_that_knows(1 if trait else 0, self.plan(4), "status/term-fell/*", says=says)
 
+    def test_a_known_violation_that_ends_its_check_leaves_a_run_inconclusive(self):
+        self.target(consistency="sequential")
+        (self.root / "known.yaml").write_text('[{failure: "sequential/*"}]')
+        for trait, code, says in (None, 0, "3 runs passed"), ("sometimes-stale", 2, "sequential check cannot continue"):
+            self.build(trait)
+            self.expect(code, *self.campaign(self.plan(3), known="known.yaml", seeds=[1, 2, 3]), says=says)
+
     def test_a_known_panic_does_not_make_up_for_a_build_that_cannot_start(self):
         test = self.plan(4, fault("kill", ["n3"], 3))
         for trait, code in ("panics-at-restart", 0), ("panics-at-start", 2):

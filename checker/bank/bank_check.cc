@@ -70,18 +70,23 @@ void BankCheck::look_at(const Event& read, OperationPlace place) {
   ++reads_;
   const bool is_first = rules_.accounts.empty();
   std::int64_t total = 0;
-  std::string wrong;
+  NamedViolations found;
+  const auto add = [&](const char* anomaly, const std::string& what) {
+    add_if_new(found, {anomaly, fmt::format("{}: {}", anomaly, what), Interval{read.time, read.time}});
+  };
+  bool has_total = true;
   for (const auto& [account, amount] : *balances) {
     if (is_first) rules_.accounts.insert(account);
     if (!amount) {
-      wrong = fmt::format("invalid balance: the balance of account {} is not an integer", account);
+      add("invalid balance", fmt::format("the balance of account {} is not an integer", account));
+      has_total = false;
     } else if (!rules_.accounts.contains(account)) {
-      wrong = fmt::format("unexpected account: a read returned account {}, which does not exist", account);
+      add("unexpected account", fmt::format("a read returned account {}, which does not exist", account));
     } else if (*amount < 0 && !rules_.may_be_negative) {
-      wrong = fmt::format("negative balance: account {} has a balance of {}", account, *amount);
+      add("negative balance", fmt::format("account {} has a balance of {}", account, *amount));
     }
     if (amount && __builtin_add_overflow(total, *amount, &total))
-      wrong = "wrong total: the sum of the balances overflows a 64-bit integer";
+      add("wrong total", "the sum of the balances overflows a 64-bit integer");
   }
   if (!rules_.total && rules_.initial_balance) {
     rules_.total = *rules_.initial_balance * std::ssize(rules_.accounts);
@@ -92,13 +97,13 @@ void BankCheck::look_at(const Event& read, OperationPlace place) {
     rules_.total = total;
     inferred_total_ = true;
   }
-  if (wrong.empty() && total != *rules_.total) {
-    wrong = fmt::format("wrong total: the balances sum to {} instead of {}", total, *rules_.total);
-  }
-  if (wrong.empty()) return;
+  if (has_total && total != *rules_.total)
+    add("wrong total", fmt::format("the balances sum to {} instead of {}", total, *rules_.total));
+  if (found.empty()) return;
   ++wrong_;
+  for (const NamedViolation& one : found) add_if_new(anomalies_, one);
   if (violation_) return;
-  violation_ = std::move(wrong);
+  violation_ = found.front().sentence;
   culprit_ = place;
 }
 

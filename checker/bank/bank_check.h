@@ -34,6 +34,7 @@ class BankCheck final : public ObjectCheck {
   void begin_with(const Value& initial) override;  // a map from accounts to balances
   void observe(const Event& event) override;
   const std::optional<std::string>& violation() const override { return violation_; }
+  NamedViolations anomalies() const override { return anomalies_; }
   Finding finding(const History& history) const override;
   std::size_t bytes() const override { return 64 * rules_.accounts.size(); }
   std::string initially() const override;
@@ -46,6 +47,7 @@ class BankCheck final : public ObjectCheck {
   OperationPlace first_;                    // the read that told the total or the accounts; nowhere: none did
   bool inferred_total_ = false;
   std::optional<std::string> violation_;  // the first
+  NamedViolations anomalies_;
   OperationPlace culprit_;
   std::uint64_t reads_ = 0, wrong_ = 0;
 };

@@ -69,6 +69,13 @@ TEST(Bank, IsHeldAgainstItsTotal) {
   }
 }
 
+TEST(Bank, NamesEachAnomalyOnce) {
+  BankCheck check;
+  for (const Event& event : reads_of({held(10, 5), held(16, -1), held(17, -2), held(18, -2)})) check.observe(event);
+  EXPECT_THAT(check.anomalies(), testing::ElementsAre(testing::Field(&NamedViolation::anomaly, "negative balance"),
+                                                      testing::Field(&NamedViolation::anomaly, "wrong total")));
+}
+
 TEST(Bank, SaysWhatItTookFromTheFirstRead) {
   const Finding finding = finding_of(reads_of({held(10, 5), held(10, 10)}));
   EXPECT_THAT(finding.summary, HasSubstr("instead of 15; the expected total comes from the first read, at event 1"));

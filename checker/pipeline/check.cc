@@ -121,7 +121,8 @@ CheckSpec run_check(const std::string& name, const std::vector<std::string>& ses
                  .model = judge.model,
                  .event_check = judge.event_check,
                  .keys_are_independent = judge.model.has_value() || judge.keys_are_independent,
-                 .checks_operations = true};
+                 .checks_operations = true,
+                 .stops_at_violation = judge.stops_at_violation};
   if (judge.check_of_run) spec.event_check = judge.check_of_run;
   if (judge.family == ModelFamily::transactions && !isolation.empty()) {
     const TransactionPromise promise{.model = consistency_named(isolation).value()};
@@ -133,6 +134,7 @@ CheckSpec run_check(const std::string& name, const std::vector<std::string>& ses
   spec.name = sessions.size() == 1 ? sessions.front() : "promises";
   spec.weaker_guarantee = names_of(promised);
   spec.keys_are_independent = false;
+  spec.stops_at_violation = true;
   spec.event_check = [promised] {
     std::unique_ptr<ObjectCheck> check = session_judge(promised);
     check->begin_with(Nil{});

@@ -38,6 +38,7 @@ struct CheckSpec {
   std::function<bool(const Event&)> selects{};  // empty: all events. Otherwise observe() must see the history
   bool keys_are_independent = false;            // each key can be checked alone
   bool checks_operations = false;               // as opposed to events of the harness
+  bool stops_at_violation = false;              // it misses whatever follows the first violation of an object
   bool is_optional = false;                     // it applies only to a history of which it selects an event
 };
 

@@ -56,6 +56,20 @@ constexpr Anomaly by_clarity[] = {
     Anomaly::no_serial_order_realtime,
 };
 
+// One bug often shows as several of Adya's anomalies, so those with similar causes share a name.
+const char* class_of(Anomaly anomaly) {
+  using enum Anomaly;
+  if (!broken_by(anomaly).test(static_cast<std::size_t>(Consistency::serializable))) return "missed write";
+  if (anomaly == g1a || anomaly == dirty_update) return "aborted read";
+  if (anomaly == g1b || anomaly == g1c || anomaly == g0) return "dirty access";
+  if (anomaly == garbage_read || anomaly == future_read) return "unknown value";
+  if (anomaly == duplicate_elements) return "applied twice";
+  if (anomaly == incompatible_order || anomaly == cyclic_versions) return "conflicting orders";
+  if (anomaly == internal || anomaly == reordered_appends) return "own writes";
+  if (anomaly == lost_update) return "lost update";
+  return anomaly == g2_item || anomaly == no_serial_order ? "write skew" : "read skew";
+}
+
 std::string joined(const std::vector<Consistency>& models) {
   std::vector<std::string_view> names;
   for (const Consistency model : models) names.push_back(to_string(model));
@@ -266,6 +280,18 @@ Finding TransactionCheck::finding(const History& history) const {
     state_->judged = judge_transactions(state_->events.finish(), state_->promise.options);
   }
   return state_->judge(history);
+}
+
+NamedViolations TransactionCheck::anomalies() const {
+  NamedViolations found;
+  const Consistency promised = state_->promise.model;
+  for (const Anomaly anomaly : by_clarity) {
+    if (!state_->judged || !state_->found(anomaly) || !broken_by(anomaly).test(static_cast<std::size_t>(promised)))
+      continue;
+    add_if_new(found, {class_of(anomaly),
+                       fmt::format("not {}: {} ({})", to_string(promised), to_string(anomaly), in_words(anomaly))});
+  }
+  return found;
 }
 
 std::size_t TransactionCheck::bytes() const {

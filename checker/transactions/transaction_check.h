@@ -34,6 +34,7 @@ class TransactionCheck final : public ObjectCheck {
   TransactionEvents* transactions() override;
   std::optional<std::string> look_back() override;
   Finding finding(const History& history) const override;  // must be the last call
+  NamedViolations anomalies() const override;              // after finding()
   std::size_t bytes() const override;
   std::optional<std::size_t> objects() const override;
   std::string initially() const override;

@@ -44,6 +44,30 @@ TEST(TransactionCheck, HoldsTheHistoryAgainstWhatWasPromised) {
   EXPECT_THAT(finding.details.front(), HasSubstr("G2-item"));
 }
 
+TEST(TransactionCheck, NamesEachClassOfAnomalyThatBreaksThePromise) {
+  using enum Consistency;
+  const struct {
+    History history;
+    Consistency promised;
+    std::vector<std::string> names;
+  } cases[] = {
+      {at_once({"ax1 ry[]", "ay1 rx[]"}), strict_serializable, {"write skew"}},
+      {at_once({"ax1 ry[]", "ay1 rx[]"}), snapshot_isolation, {}},
+      {at_once({"ax1 ry[]", "ay1 rx[]", "rz[7]"}), strict_serializable, {"unknown value", "write skew"}},
+      {at_once({"ax1 ry[]", "ay1 rx[]", "rz[7]"}), snapshot_isolation, {"unknown value"}},
+      {at_once({"ax1 ay1", "rx[1] ry[]"}), strict_serializable, {"read skew"}},
+      {one_by_one({"ax1", "rx[]", "rx[1]"}), strict_serializable, {"missed write"}},
+  };
+  for (const auto& one : cases) {
+    TransactionCheck check({.model = one.promised});
+    for (const Event& event : one.history) check.observe(event);
+    const Finding finding = check.finding(one.history);
+    std::vector<std::string> names;
+    for (const NamedViolation& violation : check.anomalies()) names.push_back(violation.anomaly);
+    EXPECT_EQ(names, one.names) << finding.summary;
+  }
+}
+
 TEST(TransactionCheck, NamesWhoShowsThatOneValueReplacedAnother) {
   const Finding finding = finding_of(one_by_one({"wx1", "rx1", "wx2", "rx1"}));
   EXPECT_EQ(finding.verdict, Verdict::invalid);

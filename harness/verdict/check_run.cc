@@ -242,10 +242,11 @@ class FinalCheck {
     const auto has_recovered = [](const NodeRecovery& one) { return one.after || !one.excused.empty(); };
     if (!is_directed && !stages_.recoveries.empty() && std::ranges::none_of(stages_.recoveries, has_recovered))
       return "no node served after healing, so nothing was read back";
-    for (const RunFailure& failure : out_.results.failures) {
-      const checker::Judge* judge = checker::judge_of_check(failure.check);
-      if (!is_directed && judge != nullptr && judge->stops_at_violation)
-        return fmt::format("the {} check cannot continue after a violation", failure.check);
+    for (const checker::Check& check : checks_) {
+      const checker::CheckSpec& spec = check.spec();
+      if (!is_directed && spec.stops_at_violation &&
+          std::ranges::count(out_.results.failures, spec.name, &RunFailure::check) > 0)
+        return fmt::format("the {} check cannot continue after a violation", spec.name);
     }
     const std::vector<Finding>& findings = out_.results.findings;
     const bool has_ended_test = invalid.contains(CheckKind::steps) || invalid.contains(CheckKind::commands) ||
