@@ -146,8 +146,7 @@ std::vector<Judge> table() {
        .event_check = [] { return queue_judge(QueuePromise::fifo); },
        .check_of_run = [] { return std::make_unique<QueueCheck>(); },
        .weaker = "total-queue",
-       .keys_are_independent = true,
-       .stops_at_violation = true},
+       .keys_are_independent = true},
       {.name = "total-queue",
        .operations = "enqueue v, dequeue -> v or nil, drain -> [v, ...]",
        .promise =

@@ -124,8 +124,10 @@ CheckSpec run_check(const std::string& name, const std::vector<std::string>& ses
                  .checks_operations = true,
                  .stops_at_violation = judge.stops_at_violation};
   if (judge.check_of_run) spec.event_check = judge.check_of_run;
-  if (judge.family == ModelFamily::transactions && !isolation.empty()) {
-    const TransactionPromise promise{.model = consistency_named(isolation).value()};
+  if (judge.family == ModelFamily::transactions) {
+    TransactionPromise promise;
+    promise.options.starts_empty = true;
+    if (!isolation.empty()) promise.model = consistency_named(isolation).value();
     spec.event_check = [promise] { return std::make_unique<TransactionCheck>(promise); };
   }
   if (judge.model != ModelName::cas_register || sessions.empty()) return spec;

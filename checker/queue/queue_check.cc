@@ -270,8 +270,13 @@ NamedViolations QueueCheck::anomalies() const {
   const std::vector<FaultyQueue> all = state_->faults();
   NamedViolations found;
   if (!all.empty()) found.push_back({anomaly(State::first_of(all).fault)});
-  for (const FaultyQueue& one : all)
-    add_if_new(found, {anomaly(one.fault), sentence(one.fault, one.queue.record, one.key)});
+  for (const FaultyQueue& one : all) {
+    const QueueRecord& record = one.queue.record;
+    add_if_new(found, {anomaly(one.fault), sentence(one.fault, record, one.key)});
+    if (one.queue.enqueued_again) continue;
+    for (const QueueFault& fault : faults_of(record, state_->promise))
+      add_if_new(found, {anomaly(fault), sentence(fault, record, one.key)});
+  }
   return found;
 }
 

@@ -97,6 +97,22 @@ TEST(QueueCheck, JudgesWhatCameOutAndWhen) {
   }
 }
 
+TEST(QueueCheck, NamesTheAnomaliesThatFollowTheFirstInTheSameQueue) {
+  const auto dequeue = [](const std::string& value) { return "; 1 invoke dequeue; 1 ok dequeue " + value; };
+  const std::string stale = "0 invoke enqueue 3; 0 ok enqueue 3" + dequeue("nil") + dequeue("3");
+  const std::pair<std::string, std::vector<std::string>> cases[] = {
+      {stale, {"not-empty"}},
+      {stale + dequeue("3"), {"not-empty", "duplicate"}},
+      {stale + "; 0 invoke enqueue 4; 0 ok enqueue 4" + dequeue("nil"), {"not-empty", "lost"}}};
+  for (const auto& [text, expected] : cases) {
+    QueueCheck check;
+    for (const Event& event : history_of(text)) check.observe(event);
+    std::vector<std::string> names;
+    for (const NamedViolation& violation : check.anomalies()) names.push_back(violation.anomaly);
+    EXPECT_EQ(names, expected) << text;
+  }
+}
+
 TEST(QueueCheck, RefusesWhatNoQueueIsToldOrSays) {
   EXPECT_THROW(queue_result(history_of("0 invoke enqueue")), MalformedHistory);
   EXPECT_THROW(queue_result(history_of("0 invoke drain; 0 ok drain 3")), MalformedHistory);

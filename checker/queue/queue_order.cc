@@ -171,4 +171,18 @@ std::optional<QueueFault> fault_of(const QueueRecord& queue, QueuePromise promis
   return first;
 }
 
+std::vector<QueueFault> faults_of(const QueueRecord& queue, QueuePromise promise) {
+  std::vector<QueueFault> all;
+  const auto add = [&](std::optional<QueueFault> fault) {
+    if (fault) all.push_back(std::move(*fault));
+  };
+  for (std::size_t item = 0; item < queue.items.size(); ++item) add(fault_of_item(queue, item, promise));
+  const std::vector<Stay> stays = stays_in(queue);
+  add(loss_at_the_end(queue, stays));
+  if (promise == QueuePromise::total) return all;
+  add(fault_of_order(queue, stays));
+  add(empty_fault(queue, stays));
+  return all;
+}
+
 }  // namespace ordeal::checker

@@ -89,4 +89,7 @@ std::optional<QueueFault> fault_of_item(const QueueRecord& queue, std::size_t it
 // The fault whose culprit returned first.
 std::optional<QueueFault> fault_of(const QueueRecord& queue, QueuePromise promise);
 
+// Those of all items, the first of order and of emptiness, and a loss that these two may hide.
+std::vector<QueueFault> faults_of(const QueueRecord& queue, QueuePromise promise);
+
 }  // namespace ordeal::checker

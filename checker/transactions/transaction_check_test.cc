@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checker/pipeline/check.h"
 #include "checker/transactions/cycle_proof.h"
 #include "checker/transactions/testing/short_transactions.h"
 
@@ -66,6 +67,14 @@ TEST(TransactionCheck, NamesEachClassOfAnomalyThatBreaksThePromise) {
     for (const NamedViolation& violation : check.anomalies()) names.push_back(violation.anomaly);
     EXPECT_EQ(names, one.names) << finding.summary;
   }
+}
+
+TEST(TransactionCheck, OfARunTakesNoUnwrittenValueForTheInitialOne) {
+  const History history = one_by_one({"rx7", "wx1", "rx1"});
+  EXPECT_EQ(finding_of(history).verdict, Verdict::valid);
+  const std::unique_ptr<EventCheck> check = run_check("txn").event_check();
+  for (const Event& event : history) check->observe(event);
+  EXPECT_THAT(check->finding(history).summary, HasSubstr("garbage-read"));
 }
 
 TEST(TransactionCheck, NamesWhoShowsThatOneValueReplacedAnother) {
