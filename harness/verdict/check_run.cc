@@ -232,13 +232,15 @@ class FinalCheck {
     const std::optional<DriverEvidence>& drivers = stages_.drivers;
     if (input_.target.test)
       return commands_.drivers().empty() || (drivers && drivers->saw_packets && drivers->first_traffic.count() == 0);
-    return exercise_.has_only_failed_writes() || all_operations(out_.results).ok == 0;
+    const auto reads = out_.results.operations.find("read");
+    const bool never_read = reads != out_.results.operations.end() && reads->second.ok == 0;
+    return exercise_.has_only_failed_writes() || never_read || all_operations(out_.results).ok == 0;
   }
 
   // A known failure does not make up for a test that did not work. `invalid` are the checks with safety violations.
   std::string why_unverified(const std::set<CheckKind>& invalid) const {
     const bool is_directed = stages_.intent_or_default().checks_steps && stages_.intent_or_default().is_directed;
-    if (out_.results.tested_nothing) return "the run failed before any write had succeeded";
+    if (out_.results.tested_nothing) return "the run failed before both a write and a read had succeeded";
     const auto has_recovered = [](const NodeRecovery& one) { return one.after || !one.excused.empty(); };
     if (!is_directed && !stages_.recoveries.empty() && std::ranges::none_of(stages_.recoveries, has_recovered))
       return "no node served after healing, so nothing was read back";
@@ -346,16 +348,32 @@ class FinalCheck {
     if (!names_key || !check.spec().keys_are_independent) return add_result(result);
     std::vector<Finding> others =
         findings_of_other_keys(check.spec(), result, events_, options_from_now(std::chrono::seconds(5)));
-    std::optional<std::vector<Violation>> of_registers;
+    std::optional<std::vector<Violation>> of_keys;
     if (check.spec().model == checker::ModelName::cas_register) {
       const std::optional<Finding> read_back =
           stages_.read_back ? std::optional(check_read_back(plan_, input_.target, stages_)) : std::nullopt;
       result.failing_keys.insert(*finding.witness->key);
-      of_registers = register_violations(finding, others, events_, result.failing_keys, out_.history.faults(),
-                                         read_back && read_back->verdict == Verdict::invalid);
+      of_keys = register_violations(finding, others, events_, result.failing_keys, out_.history.faults(),
+                                    read_back && read_back->verdict == Verdict::invalid);
+    } else if (check.spec().model) {
+      of_keys = violations_of_keys(finding, others);
     }
-    add_result(result, std::move(of_registers));
+    add_result(result, std::move(of_keys));
     if (out_.results.other_keys.empty()) out_.results.other_keys = std::move(others);  // the reports show one check's
+  }
+
+  // An outdated read of a key that still lacks a write after healing shows that loss.
+  std::vector<Violation> violations_of_keys(const Finding& first, std::vector<Finding> findings) const {
+    findings.insert(findings.begin(), first);
+    const std::vector<std::string> lost = stages_.read_back.value_or(ReadBack()).lost_keys;
+    std::vector<Violation> violations;
+    for (const Finding& finding : findings) {
+      Violation one = violation_in(finding);
+      if (one.anomaly == stale_read_anomaly && std::ranges::find_first_of(one.keys, lost) != one.keys.end())
+        one.anomaly = lost_write_anomaly;
+      if (std::ranges::count(violations, one.anomaly, &Violation::anomaly) == 0) violations.push_back(std::move(one));
+    }
+    return violations;
   }
 
   // The availability check sees only the history, in which the probes of a step do not appear.

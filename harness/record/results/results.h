@@ -172,7 +172,7 @@ struct Results {
   // Why the run proves nothing besides its failures, which matters once they are all known. Empty: it does, or has
   // none.
   std::string unverified{};
-  bool tested_nothing = false;                    // it failed before any write had succeeded
+  bool tested_nothing = false;                    // no write, or no read, has succeeded
   std::vector<std::string> undecided_commands{};  // the test commands that could not start, hung or were killed
 };
 

@@ -62,7 +62,8 @@ void AcknowledgedWrites::observe(const Event& event) {
   const std::string_view check = check_of(event);
   const bool is_lenient = allows_stale_reads(event);
   if (!is_lenient && check == "linearizable") is_linearizable_ &= event.key && (event.f == "write" || event.f == "cas");
-  if (!is_lenient && (check != "linearizable" || !is_linearizable_)) return;
+  const bool is_followed = check == "linearizable" ? is_linearizable_ : check == "set" || check == "list-append";
+  if (!is_lenient && !is_followed) return;
   if (event.type == EventType::invoke) {
     invocations_[event.process] = event;
   } else if (const auto invocation = invocations_.extract(event.process)) {
@@ -102,7 +103,9 @@ void AcknowledgedWrites::apply(std::string_view check, const Event& invocation, 
     if (is_certain || amount > 0) balance.max += amount;
   };
   const std::string& f = invocation.f;
-  if (check == "causal-reverse" || check == "log") {
+  if (check == "set" || check == "list-append") {
+    if (f == "add" || f == "append") append(invocation.key.value(), argument);
+  } else if (check == "causal-reverse" || check == "log") {
     append(invocation.key.value(), argument);
   } else if (f == "write" || f == "cas") {
     write(invocation.key.value(), f == "cas" ? entries_or_none<List>(argument).at(1) : argument);
@@ -148,9 +151,10 @@ std::string AcknowledgedWrites::mismatch(const std::string& key, const Value& va
       return instead_of(to_string(std::ranges::find(found->second, true, &Version::is_certain)->value));
   }
   if (const auto found = lists_.find(key); found != lists_.end()) {
-    const auto present = entries_or_none<List>(value);
+    const auto list = entries_or_none<List>(value);
+    const std::unordered_set<Value, checker::ValueHash> present(list.begin(), list.end());
     for (const Value& element : found->second) {
-      if (std::ranges::count(present, element) == 0) return instead_of("a list with " + to_string(element));
+      if (!present.contains(element)) return instead_of("a list with " + to_string(element));
     }
   }
   if (const auto found = numbers_.find(key); found != numbers_.end()) {

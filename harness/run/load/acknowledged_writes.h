@@ -7,8 +7,8 @@
 //   list       append 1: ok, append 2: info                       contains 1
 //   number     balance 100, deposit 5: ok, withdraw 2: info       is between 103 and 105
 //
-// A linearizable register is followed too, because its check cannot tell a stale read from a write that is gone for
-// good. Other keys whose own check already demands this are only counted.
+// Linearizable registers, lists and sets are followed too, because one read cannot tell whether it is stale or a write
+// is gone for good. Other keys whose own check already demands this are only counted.
 
 #pragma once
 

@@ -26,6 +26,8 @@ TEST(AcknowledgedWrites, AreMissedByAFinalReadOnlyIfNoOutcomeOfTheIndeterminateW
        {txn("r", 2), txn("r", 3)},
        {txn("r", {}), txn("r", 1)}},
       {"causal-reverse", "write", {1, 2, 3, 4}, {List{1, 2}, List{1, 2, 3}}, {List(), List{2, 3}}},
+      {"set", "add", {1, 2, 3, 4}, {List{1, 2}, List{1, 2, 3}}, {List(), List{2, 3}}},
+      {"list-append", "append", {1, 2, 3, 4}, {List{1, 2}, List{1, 2, 3}}, {Value(), List{1}}},
       {"monotonic", "inc", {1, 2, Map(), Map()}, {2, 3}, {0, 1}},
       {"bank",
        "transfer",

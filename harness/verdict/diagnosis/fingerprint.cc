@@ -89,11 +89,21 @@ bool writes(const Event& call, const Value& value) {
   return pair != nullptr && pair->size() == 2 ? (*pair)[1] == value : call.value == value;
 }
 
+// Whether the list lacks an element whose append had completed before the read began.
+bool misses_append(const Witness& witness, const checker::List& list) {
+  return std::ranges::any_of(witness.operations, [&](const Event& event) {
+    return event.f == "append" && event.type == EventType::ok && event.index < witness.call.index &&
+           std::ranges::count(list, event.value) == 0;
+  });
+}
+
 // For a register: had the value that the operation found been there before, or never? Nil had been there at the start.
 std::string shape_of(const Witness& witness) {
   const Value* found = found_by(witness.call, witness.completion);
   if (found == nullptr) return witness.call.f;
   if (found->is_nil()) return stale_read_anomaly;
+  if (const auto* list = found->get_if<checker::List>(); list != nullptr && misses_append(witness, *list))
+    return stale_read_anomaly;
   const bool written =
       std::ranges::any_of(witness.operations, [&](const Event& event) { return writes(event, *found); });
   return written ? stale_read_anomaly : unknown_value_anomaly;
