@@ -7,6 +7,7 @@
 #include "harness/cluster/clients/raftd_client.h"
 #include "harness/cluster/clients/redirected_client.h"
 #include "harness/cluster/clients/templated_client.h"
+#include "harness/record/redaction/secrets.h"
 #include "harness/transport/pipelines.h"
 
 namespace ordeal::harness {
@@ -43,6 +44,11 @@ std::unique_ptr<Client> make_client(const ClientOptions& options, boost::asio::i
   const bool may_be_redirected = kind == ClientKind::templated || kind == ClientKind::adapter;
   if (!may_be_redirected || !options.client.guide) return make_one(options, io);
   return std::make_unique<RedirectedClient>(options, io, &make_one);
+}
+
+void redact_result(const workloads::Operation& operation, Outcome& outcome) {
+  const auto* text = outcome.value.get_if<std::string>();
+  if (text != nullptr && outcome.value != operation.value) outcome.value = redacted(*text);
 }
 
 }  // namespace ordeal::harness

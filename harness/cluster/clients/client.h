@@ -83,4 +83,7 @@ struct ClientOptions {
 // say about the leader (redirected_client.h). Throws std::invalid_argument if the address is invalid.
 std::unique_ptr<Client> make_client(const ClientOptions& options, boost::asio::io_context& io);
 
+// For results that are stored or shown, since a broken server may return any of its memory as a value.
+void redact_result(const workloads::Operation& operation, Outcome& outcome);
+
 }  // namespace ordeal::harness

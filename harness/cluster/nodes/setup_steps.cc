@@ -20,6 +20,7 @@
 #include "harness/cluster/nodes/cluster_access.h"
 #include "harness/cluster/nodes/node_life.h"
 #include "harness/record/redaction/printable.h"
+#include "harness/record/redaction/secrets.h"
 #include "harness/text/json_field.h"
 
 namespace ordeal::harness {
@@ -101,6 +102,9 @@ asio::awaitable<std::string> NodeProcesses::try_step(nemesis::Node node, SetupSt
   }
   const NodeProbe request = question(node, step.question);
   const ProbeResponse answer = co_await ask(request, timeout);
+  for (const Capture& capture : step.captures) {  // even if the step fails for another reason
+    if (capture.secret && answer.status / 100 == 2) add_secret(extract(capture, answer.body));
+  }
   const std::string why = why_step_failed(step, answer, substitute(step.matches, values));
   if (!why.empty()) co_return fmt::format("{}: {}", with_body(request.question), why);
   for (const Capture& capture : step.captures) {

@@ -61,7 +61,8 @@ struct ClusterClients::StepClients {
     options.trace = [&response](Exchange exchange) { response = std::move(exchange.response); };
     const std::unique_ptr<Client> client = make_client(options, io);
     const workloads::Operation operation{.f = call.f, .key = call.key, .value = call.value};
-    const Outcome outcome = co_await client->invoke(operation, call.timeout);
+    Outcome outcome = co_await client->invoke(operation, call.timeout);
+    redact_result(operation, outcome);
     if (!outcome.impossible.empty()) recorder.record(impossible_reply_event(call.at, operation, outcome));
     checker::Event completion{.type = outcome.type, .f = call.f, .value = outcome.value, .error = outcome.error};
     if (outcome.type != checker::EventType::ok && !response.empty())
@@ -86,6 +87,7 @@ struct ClusterClients::StepClients {
     for (const std::string& key : keys) {
       const workloads::Operation operation{.f = "read", .key = key, .value = {}};
       outcomes.push_back(co_await client->invoke(operation, timeout));
+      redact_result(operation, outcomes.back());
       if (outcomes.back().type != checker::EventType::ok) break;
       outcomes.back().revision = client->revisions().modified;
     }

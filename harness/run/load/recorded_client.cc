@@ -32,6 +32,7 @@ boost::asio::awaitable<Event> RecordedClient::invoke(ClientProcess& process, con
   traced_->f = event.f;
   traced_->events.push_back(recorder_.record(event).index);
   Outcome outcome = co_await client_->invoke(operation, timeout);
+  redact_result(operation, outcome);
   if (std::string asked = client_->asked_last(); !asked.empty()) event.node = std::move(asked);
   if (!outcome.impossible.empty())
     traced_->events.push_back(recorder_.record(impossible_reply_event(event.node, operation, outcome)).index);
