@@ -69,7 +69,11 @@ CommandFailure failure_of_exit(const CommandEvent& command) {
     static const RE2 statement(R"(^    .*\bassert\b)");
     return {Verdict::invalid, "failed an assertion", line + (line == "AssertionError" ? last_match(statement) : "")};
   }
-  if (std::ranges::any_of(std::array{SIGHUP, SIGINT, SIGKILL, SIGTERM},
+  // As Python and Go pass on the end of a child.
+  static const RE2 of_killed_child(R"(died with <Signals\.SIG(KILL|TERM)|\bsignal: (killed|terminated)$)");
+  if (command.status.code() == 256 - SIGKILL || command.status.code() == 256 - SIGTERM ||
+      RE2::PartialMatch(last, of_killed_child) ||
+      std::ranges::any_of(std::array{SIGHUP, SIGINT, SIGKILL, SIGTERM},
                           [&](int one) { return command.status.means_signal(one); }))
     return {Verdict::unknown, "was killed" + status, "",
             "look for a `kill 0`, a lack of memory, or a computation beyond `test.within`"};
