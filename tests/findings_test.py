@@ -6,6 +6,7 @@ from pathlib import Path
 
 from verdict_laws_test import LOAD, ORDEAL, POWER_FAILURE, READ, TOPOLOGIES, URL, Project, fault, main, sidecar, write
 
+RAFTD = Path(ORDEAL).with_name("raftd")
 PATIENT_READ = {"invoke": {**READ["invoke"], "expect": ["ok", "fail", "info"]}}
 COMMANDS = {"driver": ["${here}/launch", "drive"], "verifier": ["${here}/launch", "verify"], "within": "10s"}
 
@@ -16,6 +17,9 @@ class Findings(Project):
 
     def summary(self, name="campaign.json"):
         return max(self.root.glob(f"store/campaigns/night/*/{name}"), key=lambda file: file.stat().st_mtime).read_text()
+
+    def stored_bytes(self):
+        return b"".join(file.read_bytes() for file in (self.root / "store").rglob("*") if file.is_file())
 
     def expect_report(self, code, test, says):
         self.simulate(code, test)
@@ -81,10 +85,25 @@ class KnownFailures(Findings):
 
     def test_a_known_panic_does_not_make_up_for_a_build_that_cannot_start(self):
         test = self.plan(4, fault("kill", ["n3"], 3))
-        for trait, code in ("panics-at-restart", 0), ("panics-at-start", 2):
-            self.build(trait)
-            self.campaign_that_knows(code, test, "exits/panic-assignment-to-entry-in-nil-map/*",
-                                     says="before any write had succeeded" if code else "1 known")
+        for traits, code in (["panics-at-restart"], 0), (["panics-at-start"], 2), (["panics-at-restart", "blind"], 2):
+            self.build(*traits)
+            self.campaign_that_knows(code, test, "exits/panic-assignment-to-entry-in-nil-map/*", "liveness/*",
+                                     says="failed before both a write" if code else "1 known")
+
+    def test_known_stale_reads_of_a_list_or_set_hide_no_loss(self):
+        self.save("target", {"extends": "raftd", "binary": "${here}/server", "calibration": "off",
+                             "environment": {"DATA": "${data}"}})
+        faults = [{"partition": {"isolate": [["n3"]], "at": "0.5s", "duration": "1s"}},
+                  fault("kill", ["n1", "n2", "n3"], 3)]
+        for workload, known, loss in [("append", "list-append/stale-read/*", "list-append/lost-write"),
+                                      ("set", "set/stale/*", "set/lost")]:
+            for prelude, code in ("", 0), ('rm -r "$DATA"/*', 1):
+                with self.subTest((workload, prelude)):
+                    (self.root / "server").write_text(f'#!/bin/sh\n{prelude}\nexec {RAFTD} "$@"\n')
+                    (self.root / "server").chmod(0o755)
+                    test = self.plan(5, *faults, workload={"name": workload, "read": "local"})
+                    self.campaign_that_knows(code, test, known, "status/*", "raft/*",
+                                             says=f"new `{loss}" if code else "1 known")
 
     def test_a_known_alarm_does_not_make_up_for_a_test_that_did_not_work(self):
         self.target(**{"log-alarms": ["slow apply"]})
@@ -184,9 +203,17 @@ class Green(Findings):
         self.target(setup=[{"when": "before-start", "at": "first", "command": ["cat", "${here}/password"],
                             "capture": {"password": {"matches": "(.+)"}}}])
         self.simulate(255, self.scenario({"disk-full": {"as": "f", "nodes": "n1"}}, write(1, expect=["ok", "fail"])))
-        stored = b"".join(file.read_bytes() for file in (self.root / "store").rglob("*") if file.is_file())
-        self.assertIn(b"joining with", stored)
-        self.assertNotIn(b"open-sesame", stored)
+        self.assertIn(b"joining with", self.stored_bytes())
+        self.assertNotIn(b"open-sesame", self.stored_bytes())
+
+    def test_neither_a_read_nor_a_failed_setup_reveals_a_secret(self):
+        (self.root / "password").write_text("open-sesame-77")
+        for trait, captures, code in ("returns-password", {}, 1), ("logs-password", {"b": {"matches": "(none)"}}, 255):
+            self.build(trait)
+            self.target(setup=[{"at": "first", "command": ["cat", "${here}/password"], "within": "1s",
+                                "capture": {"password": {"matches": "(.+)"}, **captures}}])
+            self.expect(code, "scenario", self.scenario(write(1), READ), "--deterministic", says="^(?!.*open-sesame)")
+            self.assertNotIn(b"open-sesame", self.stored_bytes())
 
     def test_entries_that_never_ran_are_named_and_the_page_is_amber(self):
         tests = self.scenario(write(1), {"sleep": "3s"}, name="first"), self.scenario(write(1), name="second")
@@ -252,29 +279,32 @@ class Exits(Findings):
                 self.simulate(code, self.plan(14, fault("io-error", ["n1"], 1, 0.5, calls=["write"]), rate=20), says)
 
     def test_a_member_must_not_panic_while_it_joins_or_leaves(self):
-        raftd, panic = Path(ORDEAL).with_name("raftd"), "printf 'panic: out of range\\n\\ngoroutine 7:\\n' >&2; exit 2"
+        panic = "printf 'panic: out of range\\n\\ngoroutine 7:\\n' >&2; exit 2"
         server = self.root / "server"
-        self.save("target", {"extends": "raftd", "binary": "${here}/server", "calibration": "off",
-                             "environment": {"NODE": "${node-dir}"}, "log-alarms": []})
         removal = {"membership": {"kinds": ["remove-leader"], "at": "1s", "duration": "2s"}}
-        for script, code in [
-                (f'exec {raftd} "$@"', 0),
-                (f'case "$*" in *--join*) mkdir "$NODE/../crashed" && {{ {panic}; }};; esac; exec {raftd} "$@"', 1),
-                (f'{raftd} "$@" & until grep -qs "was removed" "$NODE"/*.log; do sleep 0.1; done; {panic}', 1)]:
-            with self.subTest(script):
-                server.write_text(f"#!/bin/sh\n{script}\n")
+        joins = f'case "$*" in *--join*) mkdir "$NODE/../crashed" && {{ {panic}; }};; esac; exec {RAFTD} "$@"'
+        leaves = f'exec 3>&1; grep -q "was removed" < <({RAFTD} "$@" 2>&1 >&3); {panic}'
+        for script, declared, code in [(f'exec {RAFTD} "$@"', "other", 0), (joins, "out of range", 1),
+                                       (leaves, "other", 1), (leaves, "out of range", 0)]:
+            with self.subTest((script, declared)):
+                server.write_text(f"#!/bin/bash\n{script}\n")
                 server.chmod(0o755)
+                self.save("target", {"extends": "raftd", "binary": "${here}/server", "calibration": "off",
+                                     "environment": {"NODE": "${node-dir}"}, "log-alarms": ["panic:"],
+                                     "exit-messages": [{"message": declared, "when": "removed"}],
+                                     "members": {"removed": "exits" if script == leaves else "runs"}})
                 self.simulate(code, self.plan(5, removal, nodes=4), says="exits/panic-out-of-range" * code)
 
     def test_a_declared_exit_is_correct_only_with_its_message_and_under_its_condition(self):
         isolation = self.scenario(write(1), {"sleep": "1s"}, {"cut": {"as": "c", "between": "n2", "and": ["n1", "n3"]}},
                                   {"sleep": "4s"}, {"heal": "c"}, READ, nodes=3)
-        quiet = self.plan(14, rate=20)
+        idle = self.scenario(write(1), {"sleep": "14s"}, name="idle")
+        cut = self.plan(14, {"partition": {"isolate": [["n1"]], "scope": "clients", "at": "11s", "duration": "2s"}})
         for trait, when, test, code in [("gives-up", None, isolation, 1), ("gives-up", "no-quorum", isolation, 0),
                                         ("gives-up", "fault", isolation, 0), ("exits-fatally", "always", isolation, 1),
                                         ("gives-up-and-panics", "always", isolation, 1),
-                                        ("gives-up-late", "no-quorum", quiet, 1), ("gives-up-late", "fault", quiet, 1),
-                                        ("gives-up-late", "always", quiet, 0)]:
+                                        ("gives-up-late", "no-quorum", cut, 1), ("gives-up-late", "fault", cut, 0),
+                                        ("gives-up-late", "fault", idle, 1), ("gives-up-late", "always", idle, 0)]:
             with self.subTest((trait, when)):
                 self.build(trait)
                 declared = [{"message": "too many failed votes", "when": when}] if when else None
@@ -315,7 +345,7 @@ class Red(Findings):
         self.target(actions={"crash": {"do": [{"http": URL + "enable/beforeWrite"}], "exits": "failpoint beforeWrite",
                                        "undo": [{"http": URL + "id"}]}})
         for traits, code in [(["dumps"], 0), (["has-deep-stack"], 0), (["has-launcher"], 0),
-                             (["has-launcher", "fails-twice"], 1)]:
+                             (["dumps", "has-launcher"], 0), (["has-launcher", "fails-twice"], 1)]:
             self.build("crashes-at-failpoint", *traits)
             self.simulate(code, self.plan(4, fault("action", ["n1"], 1, 0.5)))
 

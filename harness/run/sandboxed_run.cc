@@ -250,9 +250,11 @@ class SandboxedRun {
       .save_points = [this](const std::vector<nemesis::Point>& points) { write_points(working_, points); },
       .before_corruption = [this] { record_failed_assertions(); },
       .faults_are_suspended = [this] { return load_->suspends_faults(); },
-      .restart_nodes = target_.exit_messages.empty()
-                           ? std::function<void(const nemesis::Nodes&)>()
-                           : std::bind_front(&ClusterSession::restart_declared_exits, &session_)};
+      .restart_nodes =
+          std::ranges::all_of(target_.exit_messages,
+                              [](const ExitMessage& one) { return one.when == ExitMessage::Condition::removed; })
+              ? std::function<void(const nemesis::Nodes&)>()
+              : std::bind_front(&ClusterSession::restart_declared_exits, &session_)};
   std::optional<FaultDriver> faults_;
   std::optional<OnlineCheck> online_;
   std::unique_ptr<TrafficCapture> capture_;

@@ -74,12 +74,19 @@ DeclaredExits::DeclaredExits(const Target& target, const Plan& plan, std::chrono
     : target_(target),
       grace_(grace),
       nodes_(node_names(cluster_size(target, plan.nodes) + plan.spares)),
-      health_(node_names(plan.nodes)) {
+      health_(node_names(plan.nodes)),
+      of_peers_(health_) {
   update({});
 }
 
 void DeclaredExits::observe(const checker::Event& event) {
-  if (!target_.exit_messages.empty() && health_.observe(event)) update(event.time);
+  if (target_.exit_messages.empty()) return;
+  const auto links = checker::affected_by(event).value_or(checker::Affected()).links;
+  const auto of_clients = [](const auto& link) {
+    return link.first == checker::clients_end || link.second == checker::clients_end;
+  };
+  if (links.empty() || !std::ranges::all_of(links, of_clients)) of_peers_.observe(event);
+  if (health_.observe(event)) update(event.time);
 }
 
 void DeclaredExits::update(std::chrono::nanoseconds now) {
@@ -87,8 +94,9 @@ void DeclaredExits::update(std::chrono::nanoseconds now) {
   const bool has_fault = !health_.problems().empty();
   for (const ExitMessage& declared : target_.exit_messages) {
     for (const std::string& node : nodes_) {
-      const bool holds =
-          declared.when == always || (has_fault && (declared.when == fault || !health_.heard_by_majority_since(node)));
+      const bool lacks_quorum = !of_peers_.problems().empty() && !of_peers_.heard_by_majority_since(node);
+      const bool holds = declared.when == always || (declared.when == fault && has_fault) ||
+                         (declared.when == no_quorum && lacks_quorum);
       const auto open = open_.find({&declared, node});
       if (holds && open == open_.end()) {
         open_[{&declared, node}] = excuses_.size();

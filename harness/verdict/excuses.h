@@ -32,7 +32,7 @@ class DeclaredExits {
   const Target& target_;
   const std::chrono::nanoseconds grace_;
   const std::vector<std::string> nodes_;
-  checker::ClusterHealth health_;
+  checker::ClusterHealth health_, of_peers_;  // the latter without faults that affect only clients
   std::vector<Excuse> excuses_;
   std::map<std::pair<const ExitMessage*, std::string>, std::size_t> open_;  // positions in excuses_
 };

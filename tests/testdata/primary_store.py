@@ -171,7 +171,7 @@ class Node:
             os.write(2, b"\ngoroutine 9 [select]:\nmain.run()\n\t/src/peer.go:120 +0x1d\n" * 5000 * ("dumps" in TRAITS))
             os.write(2, b"\tat kv.storage.segments.SegmentWriter.append(SegmentWriter.java:214)\n" * 1000
                      * ("has-deep-stack" in TRAITS))
-            os.write(2, b"start.sh: the server failed with status 2\n" * ("has-launcher" in TRAITS))
+            os.write(2, b"FATAL: the server exited with status 2\n" * ("has-launcher" in TRAITS))
             os.write(2, b"fatal error: bug\n" * ("fails-twice" in TRAITS))
             os.write(2, b"ERROR hash mismatch\n" * ("fails-later" in TRAITS))
             os._exit(2)
@@ -213,8 +213,10 @@ class Node:
         return 200, "-"
 
     def read(self, key):
-        if time.monotonic() < self.leads_from:
+        if time.monotonic() < self.leads_from or "blind" in TRAITS:
             return 503, "electing"
+        if "returns-password" in TRAITS:
+            return 200, open(HERE + "/password").read()
         with self.lock:
             self.reads += 1
             is_early = not self.has_restarted and self.reads < 40

@@ -138,16 +138,19 @@ bool NodeProcesses::has_panicked(const Node& node, const os::ExitStatus& status)
 bool NodeProcesses::explain_exit(const Node& node, NodeExit& exit) const {
   std::unique_lock lock(mutex_);
   const std::optional<NodeLog::Position> survived = node.survived_disk_error;
+  const bool is_leaving = node.is_leaving;
   lock.unlock();
   if (!survived && target_.exit_messages.empty()) return false;
-  for (const std::vector<std::string>& lines : node.log.lines_after(survived.value_or(NodeLog::Position()), SIZE_MAX)) {
-    for (const ExitMessage& declared : target_.exit_messages) {
-      if (ends_with_message(lines, printable(declared.message, SIZE_MAX)))
-        exit.declared_message = redacted(declared.message);
-    }
+  const auto streams = node.log.lines_after(survived.value_or(NodeLog::Position()), SIZE_MAX);
+  for (const ExitMessage& declared : target_.exit_messages) {
+    const bool is_of_removal = declared.when == ExitMessage::Condition::removed;
+    if ((is_of_removal && !is_leaving) || !ends_with_message(streams, printable(declared.message, SIZE_MAX))) continue;
+    if (!is_of_removal) exit.declared_message = redacted(declared.message);  // the verdict checks its condition
+    exit.expected = true;
+  }
+  for (const std::vector<std::string>& lines : streams) {
     const CrashReport report = crash_report({.node = {}, .status = exit.status, .last_lines = lines});
-    exit.expected |=
-        !exit.declared_message.empty() || (survived && std::ranges::any_of(report.excerpt, mentions_disk_error));
+    exit.expected |= survived && std::ranges::any_of(report.excerpt, mentions_disk_error);
   }
   return exit.expected;
 }
@@ -178,7 +181,7 @@ std::optional<NodeProcesses::ExpectedCrash> NodeProcesses::expected_crash(const 
   const NodeLog::Position from = node.before_crash;
   lock.unlock();
   if (roles.empty()) return std::nullopt;
-  const auto [output, errors] = node.log.lines_after(from, longest_report);
+  const auto [output, errors] = node.log.lines_after(from, SIZE_MAX);
   for (const auto& [pattern, role] : roles) {
     auto line = final_crash_line(errors, output, pattern);
     if (!line) line = final_crash_line(output, errors, pattern);

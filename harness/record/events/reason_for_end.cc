@@ -92,14 +92,21 @@ bool mentions_disk_error(std::string_view line) {
   return RE2::PartialMatch({line.data(), line.size()}, error);
 }
 
-bool ends_with_message(const std::vector<std::string>& lines, const std::string& message) {
-  int ordinary_lines = 0;
-  for (auto line = lines.rbegin(); line != lines.rend() && ordinary_lines < max_ordinary_lines; ++line) {
-    if (line->find(message) != std::string::npos) return true;
-    if (last_with({*line}, runtime_crashes) || line->find("Assertion `") != std::string::npos) break;
-    if (!is_of_stack(*line)) ++ordinary_lines;
+bool ends_with_message(std::span<const std::vector<std::string>> streams, const std::string& message) {
+  static const RE2 crash(R"(Assertion `|^Traceback \(most recent call last\)|^Exception in thread ")");
+  bool is_logged = false;
+  for (const std::vector<std::string>& lines : streams) {
+    int ordinary_lines = 0;
+    for (auto line = lines.rbegin(); line != lines.rend() && ordinary_lines < max_ordinary_lines; ++line) {
+      if (line->find(message) != std::string::npos) {
+        is_logged = true;
+        break;
+      }
+      if (last_with({*line}, runtime_crashes) || RE2::PartialMatch(*line, crash)) return false;
+      if (!is_of_stack(*line)) ++ordinary_lines;
+    }
   }
-  return false;
+  return is_logged;
 }
 
 std::optional<std::string> final_crash_line(const std::vector<std::string>& lines,
@@ -108,18 +115,18 @@ std::optional<std::string> final_crash_line(const std::vector<std::string>& line
     return !RE2::PartialMatch(line, compiled_pattern(pattern)) &&
            (last_with({line}, announcements) || last_with({line}, runtime_crashes));
   };
-  static const RE2 of_launcher(R"((?i)(status|code|signal|\] error):? \d+\)?\.?$)");   // it only passes the exit on
-  const bool has_panicked = std::ranges::any_of(lines, [&](const std::string& line) {  // which no Go program survives
-    return line.starts_with("panic: ") && RE2::PartialMatch(line, compiled_pattern(pattern));
-  });
+  // A launcher only passes the exit on.
+  static const RE2 of_launcher(
+      R"((?i)\b(exit(ed)?|ended|terminated|failed)\b.*(status|code|signal):? \d+\)?\.?$|\] error \d+$|^\S+\.(sh|py): )");
   int ordinary_lines = 0;
   for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
     if (RE2::PartialMatch(*line, compiled_pattern(pattern)))
       return std::ranges::any_of(other_stream, announces_crash) ? std::nullopt : std::optional(*line);
     if (is_of_stack(*line)) continue;
+    if (line == lines.rbegin() && RE2::PartialMatch(*line, of_launcher) && !last_with({*line}, runtime_crashes))
+      continue;
     if (announces_crash(*line)) break;
-    const bool is_other_cause = line == lines.rbegin() && last_with({*line}, complaints) &&
-                                !RE2::PartialMatch(*line, of_launcher) && !has_panicked;
+    const bool is_other_cause = line == lines.rbegin() && last_with({*line}, complaints);
     if (++ordinary_lines > max_ordinary_lines || is_other_cause) break;
   }
   return std::nullopt;

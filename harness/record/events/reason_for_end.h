@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,8 +39,9 @@ bool is_programming_error(const std::string& cause);
 
 bool mentions_disk_error(std::string_view line);  // one that ordeal injects: EIO or ENOSPC
 
-// Whether one of the last ten lines, apart from stack traces, contains the message, and no panic follows it.
-bool ends_with_message(const std::vector<std::string>& lines, const std::string& message);
+// Whether one of the last ten lines of a stream, apart from stack traces, contains the message, and no stream ends with
+// another crash.
+bool ends_with_message(std::span<const std::vector<std::string>> streams, const std::string& message);
 
 // The last line that matches the regular expression, unless later lines show that the program ended for another reason,
 // or `other_stream`, which it wrote at about the same time, announces another crash.

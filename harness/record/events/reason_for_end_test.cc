@@ -63,6 +63,7 @@ TEST(CrashedDuringSetup, IsACrashThatTheCommandLineAndTheMachineDoNotExplain) {
 TEST(FinalCrashLine, MayBeFollowedByALaunchersLineButNotByAnotherCause) {
   const std::pair<std::vector<std::string>, bool> table[] = {
       {{"failpoint a", "start.sh: the server failed with status 2"}, true},
+      {{"failpoint a", "FATAL: server exited with status 2"}, true},
       {{"failpoint a", "make: *** [Makefile:3: run] Error 134"}, true},
       {{"panic: failpoint a", "", "goroutine 1 [running]:", "main.main()", "start.sh: the server has failed"}, true},
       {{"failpoint a", "error: cannot open the database"}, false},
@@ -71,12 +72,20 @@ TEST(FinalCrashLine, MayBeFollowedByALaunchersLineButNotByAnotherCause) {
     EXPECT_EQ(final_crash_line(lines, {}, "failpoint a").has_value(), is_failpoint) << lines.back();
 }
 
-TEST(DeclaredMessage, CountsOnlyNearTheEndAndWithoutALaterPanic) {
-  EXPECT_TRUE(ends_with_message({"WARN giving up now", "FATAL exit -22", "  at a frame"}, "giving up"));
-  EXPECT_FALSE(ends_with_message({"WARN giving up now", "panic: nil map"}, "giving up"));
+TEST(DeclaredMessage, CountsOnlyNearTheEndAndWithoutAnotherCrash) {
+  using Streams = std::vector<std::vector<std::string>>;
+  const std::pair<Streams, bool> table[] = {
+      {{{"WARN giving up now", "FATAL exit -22", "  at a frame"}}, true},
+      {{{"WARN giving up now"}, {"FATAL exit -22"}}, true},
+      {{{}, {"panic: giving up", "", "goroutine 1 [running]:"}}, true},
+      {{{"WARN giving up now", "panic: nil map"}}, false},
+      {{{"WARN giving up now"}, {"panic: nil map"}}, false},
+      {{{"giving up", "Traceback (most recent call last):", "  File \"a.py\"", "KeyError: 3"}}, false}};
+  for (const auto& [streams, counts] : table)
+    EXPECT_EQ(ends_with_message(streams, "giving up"), counts) << streams.back().back();
   std::vector<std::string> lines(11, "elected");
   lines.front() = "WARN giving up now";
-  EXPECT_FALSE(ends_with_message(lines, "giving up"));
+  EXPECT_FALSE(ends_with_message(Streams{lines}, "giving up"));
 }
 
 }  // namespace

@@ -239,10 +239,12 @@ void describe_exit_message(Keys& keys, ExitMessage& declared) {
   using enum ExitMessage::Condition;
   keys.add("message", declared.message, a_string(), "A string in one of the last ten lines that the node logs",
            {.hint = "add a part of the log line that announces the exit", .required = true});
-  keys.add("when", declared.when,
-           a_choice("condition", {{"no-quorum", no_quorum}, {"fault", fault}, {"always", always}}),
-           "When that exit is correct: while faults keep the node from a majority, during any fault, or at any time",
-           {.hint = "add no-quorum, fault or always", .required = true});
+  keys.add(
+      "when", declared.when,
+      a_choice("condition", {{"no-quorum", no_quorum}, {"fault", fault}, {"removed", removed}, {"always", always}}),
+      "When that exit is correct: while faults impair the node or its links to a majority, during any fault, once "
+      "the node is being removed, or at any time",
+      {.hint = "add no-quorum, fault, removed or always", .required = true});
 }
 
 void describe_upgrade(Keys& keys, Target& target) {

@@ -121,7 +121,7 @@ inline constexpr std::string_view timing_knob = "timing";
 
 // A log line with which a node exits by design.
 struct ExitMessage {
-  enum class Condition : std::uint8_t { no_quorum, fault, always };
+  enum class Condition : std::uint8_t { no_quorum, fault, removed, always };
   std::string message{};
   Condition when = Condition::no_quorum;
   bool operator==(const ExitMessage&) const = default;
