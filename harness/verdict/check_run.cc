@@ -421,8 +421,8 @@ class FinalCheck {
     std::vector<Violation> violations = violations_in(raft.finding, raft.anomalies);
     for (Violation& one : violations) one.time = raft.broken_rule->time;
     add(raft.finding, std::move(violations));
-    if (raft.broken_rule)
-      std::ranges::rotate(evidence_.obligations, evidence_.obligations.end() - 1);  // it is nearest to the cause
+    std::vector<Finding>& all = evidence_.obligations;
+    if (raft.broken_rule) std::rotate(all.begin(), all.end() - 1, all.end());  // it is nearest to the cause
     out_.results.broken_rule = std::move(raft.broken_rule);
   }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "checker/linearizable.h"
+#include "checker/pipeline/check.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/record/events/history_digest.h"
 #include "harness/verdict/command_check.h"

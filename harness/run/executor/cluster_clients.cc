@@ -16,6 +16,7 @@
 #include "harness/record/events/run_events.h"
 #include "harness/record/redaction/credentials.h"
 #include "harness/record/redaction/printable.h"
+#include "harness/record/redaction/secrets.h"
 #include "harness/run/load/recorded_client.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "harness/spec/target/capabilities.h"
