@@ -68,9 +68,8 @@ std::optional<Affected> affected_by(const Event& event) {
   } else {
     read_former(event, affected);
   }
-  const auto of_clients = [](const auto& link) { return link.first == clients_end || link.second == clients_end; };
   // Writes of clients that are cut off may not arrive, so no progress can be demanded.
-  if (std::ranges::any_of(affected.links, of_clients)) affected.unknown = true;
+  if (std::ranges::any_of(affected.links, is_link_to_clients)) affected.unknown = true;
   return affected;
 }
 

@@ -27,6 +27,9 @@
 namespace ordeal::checker {
 
 inline constexpr const char* clients_end = "clients";  // stands for all clients at an end of a link
+inline bool is_link_to_clients(const std::pair<std::string, std::string>& link) {
+  return link.first == clients_end || link.second == clients_end;
+}
 
 struct Affected {
   std::int64_t fault = 0;  // its id

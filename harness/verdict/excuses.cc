@@ -82,10 +82,7 @@ DeclaredExits::DeclaredExits(const Target& target, const Plan& plan, std::chrono
 void DeclaredExits::observe(const checker::Event& event) {
   if (target_.exit_messages.empty()) return;
   const auto links = checker::affected_by(event).value_or(checker::Affected()).links;
-  const auto of_clients = [](const auto& link) {
-    return link.first == checker::clients_end || link.second == checker::clients_end;
-  };
-  if (links.empty() || !std::ranges::all_of(links, of_clients)) of_peers_.observe(event);
+  if (links.empty() || !std::ranges::all_of(links, checker::is_link_to_clients)) of_peers_.observe(event);
   if (health_.observe(event)) update(event.time);
 }
 
