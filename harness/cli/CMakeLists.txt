@@ -51,7 +51,8 @@ ordeal_test(command_line_test PART_OF ordeal_test
   SOURCES tests/command_line_test.cc tests/serve_command_test.cc LINK boost_io harness_campaign RUNS ordeal raftd)
 
 # The program on small histories.
-ordeal_test(check_history_test PART_OF ordeal_test SOURCES tests/check_history_test.cc LINK fmt::fmt RUNS ordeal)
+ordeal_test(check_history_test PART_OF ordeal_test SOURCES tests/check_history_test.cc tests/check_logs_test.cc
+  LINK fmt::fmt RUNS ordeal)
 if(ORDEAL_TESTS)
   add_test(NAME Schemas.AcceptShippedFilesAndRejectMistakes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tests/schema_test.py $<TARGET_FILE:ordeal>)
   set_tests_properties(Schemas.AcceptShippedFilesAndRejectMistakes PROPERTIES SKIP_RETURN_CODE 77)
