@@ -159,7 +159,6 @@ ordeal_library(checker_formats
   SOURCES
     formats/text/cursor.cc
     formats/event_fields.cc
-    formats/unnamed_processes.cc
     formats/json/json_value.cc
     formats/json/json_lines.cc
     formats/foreign/etcd_report.cc
@@ -171,7 +170,7 @@ ordeal_library(checker_formats
     formats/json/json_transactions.cc
     formats/json/json_lines_stream.cc
     formats/history_stream.cc
-    formats/derived/order_of_times.cc
+    formats/derived/event_order.cc
     formats/history_writer.cc
     formats/jepsen/edn_writer.cc
     formats/binary/crc32c.cc
@@ -188,6 +187,7 @@ ordeal_library(checker_formats
     formats/foreign/field_mapping.cc
     formats/foreign/log_fields.cc
     formats/foreign/log_outcomes.cc
+    formats/foreign/log_question.cc
     formats/foreign/foreign_history.cc
     formats/foreign/dbcop.cc
     formats/derived/implied_calls.cc
@@ -195,9 +195,7 @@ ordeal_library(checker_formats
     formats/derived/derived_stream.cc
     formats/input_limits.cc
     formats/text/cut_text.cc
-    formats/derived/continued_processes.cc
     formats/history_reader.cc
-    formats/foreign/client_files.cc
     formats/foreign/versioned_puts.cc
   LINK checker)
 

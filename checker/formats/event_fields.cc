@@ -1,15 +1,12 @@
 #include "checker/formats/event_fields.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cassert>
 
-#include "checker/formats/foreign/record_words.h"
 #include "checker/formats/jepsen/edn_forms.h"
 #include "checker/formats/text/characters.h"
-#include "checker/formats/unnamed_processes.h"
 #include "checker/whole_number.h"
 
 namespace ordeal::checker {
@@ -33,13 +30,15 @@ std::string as_text(const Value& value) {
   return value.is_nil() ? "" : name_of(value);
 }
 
-// A number counts nanoseconds, also in quotes.
-std::chrono::nanoseconds time_of(const Value& value) {
-  if (const auto whole = whole_number(value)) return std::chrono::nanoseconds(std::max<std::int64_t>(*whole, 0));
-  const std::string* text = value.get_if<std::string>();
-  const bool is_date = text != nullptr && text->find(':') != std::string::npos;
-  const long double time = moment_in(value).value_or(0) * (is_date ? 1e9L : 1);
-  return std::chrono::nanoseconds(time > 0 && time < 9e18L ? static_cast<std::int64_t>(time) : 0);
+[[noreturn]] void reject_field(const Cursor& cursor, std::size_t at, const std::string& found,
+                               std::string_view expected) {
+  throw NeedsMapping(cursor.message_at(at, found, expected));
+}
+
+std::chrono::nanoseconds time_of(const Value& value, const Cursor& cursor, std::size_t at) {
+  const std::optional<std::int64_t> whole = value.is_nil() ? 0 : whole_number(value);
+  if (!whole || *whole < -1) reject_field(cursor, at, in_words(value), "a time in nanoseconds");
+  return std::chrono::nanoseconds(std::max<std::int64_t>(*whole, 0));
 }
 
 std::string without_colon(std::string text) {
@@ -50,7 +49,8 @@ Process process_of(const Value& value, const Cursor& cursor, std::size_t at) {
   const std::string* text = value.get_if<std::string>();
   if (text != nullptr && without_colon(in_lower_case(*text)) == "nemesis") return nemesis_process;
   const std::optional<std::int64_t> number = whole_number(value);
-  if (!number || *number < 0) cursor.fail_at(at, to_string(value), "a process: a non-negative integer, or nemesis");
+  if (!number || *number < 0)
+    reject_field(cursor, at, to_string(value), "a process: a non-negative integer, or nemesis");
   return *number;
 }
 
@@ -107,6 +107,10 @@ std::string canonical_function(std::string_view name) {
   return !name.empty() && is_upper(name.front()) ? in_lower_case(name) : std::string(name);
 }
 
+bool is_irrelevant_field(std::string_view name, const IgnoredFields& ignored) {
+  return name == "op_id" || name == "request_id" || std::ranges::count(ignored, name) > 0;
+}
+
 void EventBuilder::set(EventField field, Value value, const Cursor& cursor, std::size_t at) {
   const std::string* text = value.get_if<std::string>();
   bool& has = has_[static_cast<std::size_t>(field)];
@@ -114,13 +118,13 @@ void EventBuilder::set(EventField field, Value value, const Cursor& cursor, std:
   switch (field) {
     case EventField::index: {
       const std::optional<std::int64_t> number = whole_number(value);
-      if (!number && !value.is_nil()) cursor.fail_at(at, to_string(value), "an integer as the index");
+      if (!number && !value.is_nil()) reject_field(cursor, at, to_string(value), "an integer as the index");
       has = number && *number >= 0;
       if (has) event_.index = static_cast<std::uint64_t>(*number);
       return;
     }
     case EventField::time:
-      event_.time = time_of(value);
+      event_.time = time_of(value, cursor, at);
       return;
     case EventField::process:
       event_.process = process_of(value, cursor, at);
@@ -131,14 +135,14 @@ void EventBuilder::set(EventField field, Value value, const Cursor& cursor, std:
     case EventField::type: {
       has_colons_ = text != nullptr && text->starts_with(':');
       const std::optional<EventType> type = text == nullptr ? std::nullopt : event_type_named(without_colon(*text));
-      if (!type) cursor.fail_at(at, to_string(value), "a type: invoke, ok, fail or info");
+      if (!type) reject_field(cursor, at, to_string(value), "a type: invoke, ok, fail or info");
       event_.type = *type;
       return;
     }
     case EventField::f:
       has = !value.is_nil();
       if (has && (text == nullptr || text->empty())) {
-        cursor.fail_at(at, to_string(value), "the name of an operation as f");
+        reject_field(cursor, at, to_string(value), "the name of an operation as f");
       }
       if (has) event_.f = canonical_function(*text);
       return;
@@ -169,7 +173,6 @@ void EventBuilder::set(EventField field, Value value, const Cursor& cursor, std:
 Event EventBuilder::finish(const Cursor& cursor, std::size_t event_at, std::uint64_t next_index) {
   if (!has(EventField::process) && has(EventField::client)) event_.process = client_;
   const bool has_process = has(EventField::process) || has(EventField::client);
-  if (!has_process) event_.process = unnamed_process;
   if (!has(EventField::f)) event_.f = op_;
   if (has_colons_) {
     event_.f = canonical_function(without_colon(std::move(event_.f)));
@@ -183,24 +186,19 @@ Event EventBuilder::finish(const Cursor& cursor, std::size_t event_at, std::uint
   }
   if (event_.f.empty()) {
     // Jepsen logs some events of its nemesis as :info nil nil, without a function; and transactions need no name.
-    if (has_process && event_.process == nemesis_process) event_.f = "nil";
+    if (event_.process == nemesis_process) event_.f = "nil";
     if (is_transaction(event_.value)) event_.f = "txn";
   }
-  const std::string_view missing = !has_process && needs_process_ ? "process"
-                                   : !has(EventField::type)       ? "type"
-                                   : event_.f.empty()             ? "f"
-                                                                  : "";
+  const std::string_view missing = !has_process             ? "process"
+                                   : !has(EventField::type) ? "type"
+                                   : event_.f.empty()       ? "f"
+                                                            : "";
   if (!missing.empty()) {
-    cursor.fail_at(event_at, fmt::format("an event without {}", missing), "each event to have process, type and f");
+    reject_field(cursor, event_at, fmt::format("an event without {}", missing),
+                 "each event to have process, type and f");
   }
   if (!has(EventField::index) || event_.index == 0) event_.index = next_index;
   return std::move(event_);
-}
-
-std::optional<std::string> UnreadFields::warning(const std::string& file_name) const {
-  if (names_.empty()) return std::nullopt;
-  return fmt::format("{}: ignored unrecognized fields: {}{}", file_name, fmt::join(names_, ", "),
-                     names_.size() == most ? ", ..." : "");
 }
 
 }  // namespace ordeal::checker

@@ -3,7 +3,7 @@
 // Names and words may be in upper case ("TYPE":"INVOKE"), numbers may be texts, and texts may be keywords with their
 // colon (":invoke"), as some programs turn EDN into JSON. `client` is another name for process, and `op` for f. A cas
 // or an acquire that was answered with false did not succeed, also where it is called ok. {old, new} is [old, new]. A
-// time that is no time (-1, nil, a word) becomes 0, and fractions of a nanosecond are dropped. An index that is nil or
+// time is a whole number of nanoseconds, and -1 and nil become 0. An index that is nil or
 // negative counts as missing; so does an index of 0 after other events.
 
 #pragma once
@@ -11,7 +11,6 @@
 #include <array>
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -32,37 +31,24 @@ std::string canonical_function(std::string_view name);
 // Whether the value is a list of micro-operations, such as [["append", 1, 5], ["r", 2, nil]].
 bool is_transaction(const Value& value);
 
+// Whether a further field cannot matter: the user has said so, or it numbers the operations, as op_id does.
+bool is_irrelevant_field(std::string_view name, const IgnoredFields& ignored);
+
 // Collects the fields of one event, in any order. The positions in the text are only for messages.
 class EventBuilder {
  public:
-  // Throws FormatError if the field cannot have this value.
+  // Throws NeedsMapping if the field cannot have this value.
   void set(EventField field, Value value, const Cursor& cursor, std::size_t value_at);
   bool has(EventField field) const { return has_[static_cast<std::size_t>(field)]; }
-  // Leaves an event that names no process with `unnamed_process`, for name_processes().
-  void allow_no_process() { needs_process_ = false; }
-  // `next_index` is used if the event has no index. Throws FormatError if process, type or f is missing.
+  // `next_index` is used if the event has no index. Throws NeedsMapping if process, type or f is missing.
   Event finish(const Cursor& cursor, std::size_t event_at, std::uint64_t next_index);
 
  private:
   Event event_;
   Process client_ = 0;
   std::string op_;
-  bool has_colons_ = false, seeks_ = false, needs_process_ = true;
+  bool has_colons_ = false, seeks_ = false;
   std::array<bool, static_cast<std::size_t>(EventField::none)> has_ = {};
-};
-
-// Collects the names of fields that no reader uses, for a warning.
-class UnreadFields {
- public:
-  void note(const std::string& name) {
-    if (names_.size() < most) names_.insert(name.substr(0, 40));
-  }
-  // nullopt: there were none.
-  std::optional<std::string> warning(const std::string& file_name) const;
-
- private:
-  static constexpr std::size_t most = 8;
-  std::set<std::string> names_;
 };
 
 }  // namespace ordeal::checker

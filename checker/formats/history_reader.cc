@@ -18,19 +18,16 @@
 namespace ordeal::checker {
 namespace {
 
-HistoryFile read_as(TextFormat format, std::string_view text, const std::string& file_name, ReadMemory memory) {
+HistoryFile read_as(TextFormat format, std::string_view text, const std::string& file_name, ReadMemory memory,
+                    const IgnoredFields& ignored) {
   switch (format) {
-    case TextFormat::json_lines: {
-      UnreadFields unread;
-      HistoryFile file = read_json_lines(text, file_name, &unread);
-      if (const auto warning = unread.warning(file_name)) file.warnings.push_back(*warning);
-      return file;
-    }
+    case TextFormat::json_lines:
+      return read_json_lines(text, file_name, ignored);
     case TextFormat::json_document:
       if (is_etcd_report(text, file_name, memory)) return read_etcd_report({{file_name, text}}, file_name, memory);
-      return read_json_document(text, file_name, memory);
+      return read_json_document(text, file_name, memory, ignored);
     case TextFormat::edn:
-      return read_edn(text, file_name, memory);
+      return read_edn(text, file_name, memory, ignored);
     case TextFormat::jepsen_log:
       return read_jepsen_log(text, file_name, memory);
     case TextFormat::blank:
@@ -55,12 +52,12 @@ void HistoryNotes::omit(const std::string& item, const std::string& reason, std:
   found->count += count;
 }
 
-HistoryFile read_history(std::string_view text, const std::string& file_name, ReadMemory memory) {
+HistoryFile read_history(std::string_view text, const std::string& file_name, ReadMemory memory,
+                         const IgnoredFields& ignored) {
   const TextFormat format = text_format(text.substr(0, judged_bytes), file_name);
-  HistoryFile file =
-      read_as(format, text.substr(text.starts_with(byte_order_mark) ? byte_order_mark.size() : 0), file_name, memory);
+  HistoryFile file = read_as(format, text.substr(text.starts_with(byte_order_mark) ? byte_order_mark.size() : 0),
+                             file_name, memory, ignored);
   if (format != TextFormat::json_lines) interpret_maelstrom_errors(file);
-  if (const auto warning = code_page_warning(text, file_name)) file.warnings.push_back(*warning);
   return file;
 }
 

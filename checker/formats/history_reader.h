@@ -13,7 +13,7 @@
 //     answers 1.0 for a 1 that was written has not lost it. Whole numbers are exact, whatever their size;
 //   - texts, keywords, symbols and characters are texts; a text and a number are never equal;
 //   - lines may end as on any system, and a byte-order mark may stand in front;
-//   - fields that nobody here reads are passed over, and a warning names those of JSON.
+//   - any further field of a client's event needs a mapping (foreign_history.h), except in Jepsen's EDN (edn.h).
 // keyed_values.h: values that hold their key. Our own lines carry their indices; in EDN and in logs an event's index is
 // its position in the file.
 
@@ -38,6 +38,15 @@ class FormatError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// The text is well formed there, but its fields or words are not those of the format. It may be another program's log.
+class NeedsMapping : public FormatError {
+ public:
+  using FormatError::FormatError;
+};
+
+// The names of further fields that the user has declared irrelevant.
+using IgnoredFields = std::vector<std::string>;
+
 namespace etcd {
 struct Report;
 }
@@ -60,13 +69,11 @@ std::string to_string(const Omission& omission);  // "3 lines: REASON"
 struct HistoryNotes {
   // The client of each process, if some process number differs from the name of its client in the file.
   std::map<Process, std::string> clients = {};
-  bool starts_empty = false;  // no object existed at the start, so no initial value may be inferred
-  bool has_real_time = true;  // false: only the order of each process's own operations is known
-  // Operations whose outcome was only `false` were read as indeterminate. With these arguments of --field they are
-  // read as failed instead.
-  std::vector<std::string> mappings_for_failure = {};
-  // An error message about an unread field that could explain a violation. Empty: there is no such field.
-  std::string unread_outcome = {};
+  bool starts_empty = false;        // no object existed at the start, so no initial value may be inferred
+  bool has_real_time = true;        // false: only the order of each process's own operations is known
+  std::string time_field = "time";  // its name in the file
+  // The reader chose the strictest meaning of a word, so this error replaces an invalid verdict. Empty: it did not.
+  std::string question_if_invalid = {};
   std::vector<Omission> omissions = {};
   std::shared_ptr<const etcd::Report> etcd_report = {};  // if the events are a part of such a report
 
@@ -85,7 +92,8 @@ struct HistoryFile {
 
 // `file_name` is only for messages. Throws FormatError and InputTooLarge. If the last line of JSON was cut off, as by a
 // writer that was killed, it is left out with a warning; any other damage is an error.
-HistoryFile read_history(std::string_view text, const std::string& file_name, ReadMemory memory = {});
+HistoryFile read_history(std::string_view text, const std::string& file_name, ReadMemory memory = {},
+                         const IgnoredFields& ignored = {});
 
 // Reads a value as a user types it: nil, true, 41, -1.5, "text", free (a bare word is a string), [1, 2]. Throws
 // FormatError.

@@ -104,8 +104,8 @@ TEST(HistoryReader, SaysWhereAndWhatIsBroken) {
     std::string message;
   };
   const std::string any_history =
-      "a history: JSON Lines ({\"index\":0,...), a JSON array, EDN ({:process 0,... or [{...), or Jepsen's log (INFO "
-      "...)";
+      "a history: JSON, EDN, Jepsen's log, or a table with a header such as process,type,f,value (declare other names "
+      "with --field ROLE=NAME)";
   const auto line = [](const std::string& text) { return text + "\n"; };
   const std::string ok = line(R"({"process":0,"type":"ok","f":"read"})");
   const std::vector<Case> cases = {
@@ -138,12 +138,11 @@ TEST(HistoryReader, SaysWhereAndWhatIsBroken) {
       {"[7]", "h:1:2: found '7]'; expected an event: a map like {:process 0, :type :invoke, :f :read, :value nil}"},
       {"INFO  jepsen.util - 4\t:invoke\n", "h:1:30: found the end of the line; expected the name of an operation"},
       {"INFO  jepsen.util - 4 :invoke :read nil nil\n", "h:1:41: found 'nil'; expected the end of the line"},
-      {"Hello\n", "h:1:1: found 'Hello'; expected " + any_history},
-      {std::string("\x7f"
-                   "ELF\x02\x01",
-                   6),
-       "h:1:5: found binary data (the byte 0x02); expected " + any_history},
-      {"7\n", "h:1:1: found '7'; expected " + any_history},
+      {"Hello\n", "h:1:1: found \"Hello\"; expected " + any_history},
+      {std::string("ELF\0", 4),
+       "h:1:4: found the byte 0x00, as in binary data or UTF-16 text; expected UTF-8; convert the file with iconv -f "
+       "UTF-16 -t UTF-8 FILE > NEW-FILE"},
+      {"7\n", "h:1:1: found \"7\"; expected " + any_history},
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.text);
@@ -341,10 +340,12 @@ TEST(HistoryReader, FindsTheSecondOfManyFields) {
 
 TEST(HistoryReader, ReadsATimeInQuotes) {
   const auto time_in = [](const std::string& text) {
-    return read_history(R"({"process":0,"type":"invoke","f":"read","time":")" + text + "\"}\n", "h").events.at(0).time;
+    const std::string line = R"({"process":0,"type":"invoke","f":"read","time":")" + text + "\"}\n";
+    TextBytes bytes(line);
+    return open_history(bytes, "h")->next_in_full()->time;
   };
   EXPECT_EQ(time_in("105").count(), 105);
-  EXPECT_EQ(time_in("2026-01-01T00:00:03Z") - time_in("2026-01-01T00:00:01Z"), std::chrono::seconds(2));
+  EXPECT_EQ(time_in("2026-01-01T00:00:03.5Z") - time_in("2026-01-01T00:00:01.5Z"), std::chrono::seconds(2));
 }
 
 TEST(HistoryReader, ReadsALineBreakInAQuotedCell) {

@@ -3,20 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 #include <utility>
 
-#include <deque>
 #include "checker/formats/binary/binary_stream.h"
 #include "checker/formats/derived/keyed_values.h"
-#include "checker/formats/foreign/client_files.h"
 #include "checker/formats/foreign/dbcop.h"
 #include "checker/formats/foreign/etcd_report.h"
 #include "checker/formats/foreign/foreign_history.h"
-#include "checker/formats/foreign/record_words.h"
-#include "checker/formats/foreign/records.h"
 #include "checker/formats/held_history.h"
 #include "checker/formats/jepsen/edn.h"
-#include "checker/formats/json/json_lines.h"
 #include "checker/formats/json/json_lines_stream.h"
 #include "checker/formats/text/text_format.h"
 
@@ -63,34 +59,36 @@ std::string read_head(ByteSource& bytes, std::size_t size) {
   return head;
 }
 
-// Tries the readers one after the other on one input.
-class FormatTrials {
+// One input file.
+class HistoryInput {
  public:
-  FormatTrials(ByteSource& bytes, const std::string& file_name, ReadMemory memory)
+  HistoryInput(ByteSource& bytes, const std::string& file_name, ReadMemory memory)
       : bytes_(bytes), file_name_(file_name), memory_(memory), head_(read_head(bytes, judged_bytes)) {
     bytes_.rewind();
   }
 
-  std::unique_ptr<HistoryStream> open(const std::vector<FieldMapping>& fields) {
+  // Tries the reader of the file's format, and then that of other programs' logs.
+  std::unique_ptr<HistoryStream> open(const std::vector<FieldMapping>& fields, Reading reading) {
     constexpr std::string_view family = binary::magic.substr(0, binary::magic.size() - 1);
-    if (!fields.empty()) return held(read_mapped_history({{file_name_, text()}}, file_name_, fields, memory_));
-    if (head_.starts_with(family)) return std::make_unique<BinaryStream>(bytes_, file_name_, memory_);
-    std::unique_ptr<HistoryStream> history;
-    try {
-      const TextFormat format = text_format(head_, file_name_);
-      if (format == TextFormat::edn && is_long()) history = stream_edn(bytes_, file_name_, memory_);
-      if (history) return history;
-      history = format == TextFormat::json_lines ? open_lines() : open_whole();
-    } catch (const FormatError& error) {
-      if (is_etcd_report(text(), file_name_, memory_)) throw;
-      if (std::optional<HistoryFile> file = read_dbcop(text(), file_name_, memory_)) return held(std::move(*file));
-      return held(read_foreign_history(text(), file_name_, error, memory_));
+    if (head_.starts_with(family) && fields.empty()) return std::make_unique<BinaryStream>(bytes_, file_name_, memory_);
+    reject_other_file_kinds(head_, file_name_);
+    IgnoredFields ignored;
+    for (const FieldMapping& field : fields) {
+      const bool is_further = field.role == Role::ignore && event_field_named(field.path) == EventField::none;
+      if (is_further) ignored.push_back(field.path);
     }
-    // Records with a start and an end can look like completions, and JSON behind a logger's prefix like an empty log.
-    if (is_certain_ || head_.empty()) return history;
-    std::optional<HistoryFile> other = try_foreign_history(text(), file_name_, has_events_, memory_);
-    history->rewind();
-    return other ? held(std::move(*other)) : std::move(history);
+    if (reading == Reading::by_format && ignored.size() == fields.size()) {
+      try {
+        return open_by_format(ignored);
+      } catch (const FormatError& error) {
+        const bool is_damaged_log = text_format(head_, file_name_) == TextFormat::jepsen_log &&
+                                    dynamic_cast<const NeedsMapping*>(&error) == nullptr;
+        if (is_damaged_log || is_etcd_report(text(), file_name_, memory_)) throw;
+        if (std::optional<HistoryFile> file = read_dbcop(text(), file_name_, memory_)) return held(std::move(*file));
+      }
+    }
+    std::optional<HistoryFile> log = read_foreign_history({{file_name_, text()}}, file_name_, fields, memory_);
+    return log ? held(std::move(*log)) : open_by_format(ignored);  // which explains why the file has no records
   }
 
   // The whole input. Only JSON and EDN documents, which need no line breaks, are exempt from the line limit.
@@ -124,31 +122,18 @@ class FormatTrials {
     return pieces.offset() >= 32 * mebibyte;
   }
 
-  void note_events(const History& events) {
-    const auto of_client = [](const Event& one) { return one.process != nemesis_process; };
-    const auto is_call = [&](const Event& one) { return of_client(one) && one.type == EventType::invoke; };
-    has_events_ = !events.empty();
-    is_certain_ = std::ranges::any_of(events, is_call) || (has_events_ && std::ranges::none_of(events, of_client));
-  }
-
-  std::unique_ptr<HistoryStream> open_whole() {
-    HistoryFile file = read_history(text(), file_name_, memory_);
-    note_events(file.events);
-    is_certain_ = is_certain_ || file.notes.etcd_report != nullptr;
-    return held(std::move(file));
+  std::unique_ptr<HistoryStream> open_by_format(const IgnoredFields& ignored) {
+    const TextFormat format = text_format(head_, file_name_);
+    if (format == TextFormat::json_lines) return open_lines(ignored);
+    if (format == TextFormat::edn && is_long()) return stream_edn(bytes_, file_name_, memory_, ignored);
+    return held(read_history(text(), file_name_, memory_, ignored));
   }
 
   // Parses the first lines, at least one, so that it throws if they are another program's.
-  std::unique_ptr<HistoryStream> open_lines() {
-    std::string_view whole_lines = head_;
-    if (head_.size() == judged_bytes) whole_lines = whole_lines.substr(0, whole_lines.rfind('\n') + 1);
-    if (whole_lines.starts_with(byte_order_mark)) whole_lines.remove_prefix(byte_order_mark.size());
-    note_events(read_json_lines(whole_lines, file_name_).events);
-    auto lines = std::make_unique<JsonLinesStream>(bytes_, file_name_, PieceReader::default_size, memory_);
+  std::unique_ptr<HistoryStream> open_lines(const IgnoredFields& ignored) {
+    auto lines = std::make_unique<JsonLinesStream>(bytes_, file_name_, PieceReader::default_size, memory_, ignored);
     lines->count_while_reading();
-    if (whole_lines.empty()) lines->for_each([](const Event&) { return false; });
-    is_certain_ = is_certain_ || !has_events_;
-    if (auto warning = code_page_warning(head_, file_name_)) lines->warn(std::move(*warning));
+    lines->for_each([left = std::ranges::count(head_, '\n') + 1](const Event&) mutable { return --left > 0; });
     return lines;
   }
 
@@ -157,54 +142,24 @@ class FormatTrials {
   const ReadMemory memory_;
   const std::string head_;
   std::string text_;
-  bool has_events_ = false;
-  bool is_certain_ = false;  // the events cannot be another program's: there are calls, or only the nemesis so far
 };
-
-// Events keep only the integer part of a time, so a merge would treat a whole second as one moment.
-bool has_fractional_times(const NamedText& file, ReadMemory memory) try {
-  const auto is_fractional = [](const Field& field) {
-    return field.second.get_if<double>() != nullptr && meaning_of_name(field.first, Side::top).role == Role::time;
-  };
-  return std::ranges::any_of(records_in(file.text, file.name, memory).all,
-                             [&](const Record& record) { return std::ranges::any_of(record.fields, is_fractional); });
-} catch (const FormatError&) {  // Jepsen's text log has no records
-  return false;
-}
-
-// nullopt: some file is not a log of events with the standard fields and integer times.
-std::optional<std::vector<HistoryFile>> read_event_logs(const std::vector<NamedText>& files, ReadMemory memory) {
-  std::vector<HistoryFile> logs;
-  try {
-    for (const NamedText& file : files) {
-      const History& events = logs.emplace_back(read_history(file.text, file.name, memory)).events;
-      const auto is_call = [](const Event& one) {
-        return one.type == EventType::invoke || one.process == nemesis_process;
-      };
-      if (std::ranges::none_of(events, is_call) || events.back().time.count() == 0) return std::nullopt;
-      if (has_fractional_times(file, memory)) return std::nullopt;
-    }
-  } catch (const FormatError&) {
-    return std::nullopt;
-  }
-  return logs;
-}
 
 HistoryFile read_client_files(ByteSource& bytes, const std::string& name, const std::vector<FieldMapping>& fields,
                               ReadMemory memory) {
   const std::vector<ByteSource::File> sources = bytes.files();
-  std::deque<FormatTrials> inputs;  // they own the texts
+  std::deque<HistoryInput> inputs;  // they own the texts
   std::vector<NamedText> files;
   for (const ByteSource::File& source : sources) {
     const std::string_view text = inputs.emplace_back(*source.bytes, source.name, memory).text();
+    reject_other_file_kinds(text.substr(0, judged_bytes), source.name);
     if (text.find_first_not_of(" \t\r\n") != text.npos) files.push_back({source.name, text});
   }
   if (files.empty()) return read_history("", name);
   if (std::ranges::any_of(files, [&](const NamedText& one) { return is_etcd_report(one.text, one.name, memory); })) {
     return read_etcd_report(files, name, memory);
   }
-  auto logs = fields.empty() ? read_event_logs(files, memory) : std::nullopt;
-  HistoryFile merged = logs ? merge_by_time(files, std::move(*logs)) : read_mapped_history(files, name, fields, memory);
+  std::optional<HistoryFile> log = read_foreign_history(files, name, fields, memory);
+  HistoryFile merged = log ? std::move(*log) : read_history(files.front().text, files.front().name, memory);
   merged.format += fmt::format(", {} files merged by time", sources.size());
   return merged;
 }
@@ -271,10 +226,12 @@ std::optional<Keyed> keyed_named(std::string_view name) {
 }
 
 std::unique_ptr<HistoryStream> open_history(ByteSource& bytes, const std::string& file_name, Keyed keyed,
-                                            const std::vector<FieldMapping>& fields, ReadMemory memory) {
+                                            const std::vector<FieldMapping>& fields, ReadMemory memory,
+                                            Reading reading) {
+  bytes.rewind();
   if (bytes.files().size() > 1)
     return with_keys(held(read_client_files(bytes, file_name, fields, memory)), keyed, file_name);
-  return with_keys(FormatTrials(bytes, file_name, memory).open(fields), keyed, file_name);
+  return with_keys(HistoryInput(bytes, file_name, memory).open(fields, reading), keyed, file_name);
 }
 
 }  // namespace ordeal::checker

@@ -64,10 +64,16 @@ class HistoryStream : public EventSource {
 enum class Keyed : std::uint8_t { no, tuples, automatic };
 std::optional<Keyed> keyed_named(std::string_view name);  // "no", "tuples", "auto"
 
-// Recognises the format by the first bytes. `bytes` must outlive the result; `file_name` is for messages. Throws
-// FormatError if the first bytes are no history, and InputTooLarge; an error further on is thrown when it is reached.
-// With `fields`, the input is always read as another program's log (foreign_history.h).
+enum class Reading : std::uint8_t {
+  by_format,  // by the reader of its format if that accepts the first lines, and otherwise as a log
+  as_log,     // as another program's log (foreign_history.h)
+};
+
+// `bytes` must outlive the result; `file_name` is for messages. Throws FormatError if the first bytes are no history,
+// and InputTooLarge. An error further on is thrown when it is reached; after NeedsMapping, open the history `as_log`.
+// `fields` imply that, unless they only ignore further fields.
 std::unique_ptr<HistoryStream> open_history(ByteSource& bytes, const std::string& file_name, Keyed keyed = Keyed::no,
-                                            const std::vector<FieldMapping>& fields = {}, ReadMemory memory = {});
+                                            const std::vector<FieldMapping>& fields = {}, ReadMemory memory = {},
+                                            Reading reading = Reading::by_format);
 
 }  // namespace ordeal::checker

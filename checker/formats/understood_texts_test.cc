@@ -108,12 +108,18 @@ TEST(UnderstoodTexts, AreJsonInAllItsLayouts) {
   });
 }
 
-TEST(UnderstoodTexts, HaveFieldsThatNobodyKnows) {
-  const Understood lines =
-      understood(R"({"process":1,"type":"ok","f":"read","value":3,"op_id":2,"meta":{"node":["n2"]}})"
-                 "\n");
-  EXPECT_THAT(lines.events, ElementsAre("1 ok read 3"));
-  EXPECT_THAT(lines.warnings, ElementsAre("h: ignored unrecognized fields: meta, op_id"));
+TEST(UnderstoodTexts, HaveFurtherFieldsThatAreAccountedFor) {
+  const auto with = [](const char* first, const char* second) {
+    return fmt::format(R"({{"process":1,"type":"invoke","f":"write","value":3,{}}})"
+                       "\n"
+                       R"({{"process":1,"type":"ok","f":"write","value":3,{}}})",
+                       first, second);
+  };
+  const std::vector<std::string> write = {"1 invoke write 3", "1 ok write 3"};
+  expect_understood({{"an id", with(R"("op_id":2)", R"("op_id":2)"), write},
+                     {"a constant", with(R"("run":7)", R"("run":7)"), write},
+                     {"a nested node", with(R"("meta":{"node":"n2"})", R"("meta":null)"), write}});
+  EXPECT_THAT(refusal_of(with(R"("run":7)", R"("run":8)")), HasSubstr("--field ROLE=run"));
 }
 
 TEST(UnderstoodTexts, NumberTheirEventsThemselvesOrNot) {
@@ -147,10 +153,13 @@ TEST(UnderstoodTexts, NumberTheirEventsThemselvesOrNot) {
 
 TEST(UnderstoodTexts, SayTimesInManyWays) {
   for (const auto& [time, nanoseconds] : std::vector<std::pair<std::string, std::int64_t>>{
-           {"-1", 0}, {"null", 0}, {"\"12:00\"", 0}, {"1.7E12", 1'700'000'000'000}, {"12.75", 12}, {"7", 7}}) {
+           {"-1", 0}, {"null", 0}, {"1.7E12", 1'700'000'000'000}, {"12.75", 12'750'000'000}, {"7", 7}}) {
     const std::string text = R"({"time":)" + time + R"(,"process":1,"type":"ok","f":"read"})";
-    EXPECT_EQ(read_history(text, "h").events.at(0).time.count(), nanoseconds) << time;
+    TextBytes bytes(text);
+    EXPECT_EQ(open_history(bytes, "h")->next_in_full()->time.count(), nanoseconds) << time;
   }
+  EXPECT_THAT(refusal_of(R"({"time":"12:00","process":1,"type":"ok","f":"read"})"),
+              HasSubstr(R"(found the time "12:00" in the field time; expected a number)"));
 }
 
 TEST(UnderstoodTexts, AreEdnWhole) {
@@ -204,26 +213,12 @@ TEST(UnderstoodTexts, AreEdnWhole) {
   EXPECT_THAT(value("1/0"), HasSubstr("found the number 1/0"));
 }
 
-TEST(UnderstoodTexts, NeedNotSayWhichProcessWasAnsweredIfOnlyOneCanBe) {
-  expect_understood({
-      {"a read while others write",
-       "{:type :invoke :f :read :value nil}{:type :invoke :f :write :value 1}{:type :ok :f :write :value 1}"
-       "{:type :invoke :f :write :value 2}{:type :info :f :write :value 2}{:type :ok :f :read :value #{1}}"
-       "{:type :invoke :f :read}",
-       {"0 invoke read nil", "1 invoke write 1", "1 ok write 1", "1 invoke write 2", "1 info write 2", "0 ok read [1]",
-        "0 invoke read nil"}},
-      {"transactions that are told by what they ask for",
-       "{:type :invoke :f :txn :value [[:r 1 nil]]}{:type :invoke :f :txn :value [[:r 2 nil]]}"
-       "{:type :ok :f :txn :value [[:r 1 4]]}",
-       {R"(0 invoke txn [["r", 1, nil]])", R"(1 invoke txn [["r", 2, nil]])", R"(0 ok txn [["r", 1, 4]])"}},
-  });
+TEST(UnderstoodTexts, NeedNoProcessesIfTheirOperationsDoNotOverlap) {
   const std::string read = "{:type :invoke :f :read}", answer = "{:type :ok :f :read :value 1}";
-  EXPECT_THAT(
-      refusal_of(read + read + answer),
-      HasSubstr("h: event 2: found a completed read whose invocation may be event 0 or 1; expected a process number"));
-  EXPECT_THAT(refusal_of("{:type :invoke :f :write}" + answer),
-              HasSubstr("found a completed read without an invocation"));
-  EXPECT_THAT(refusal_of(read + "{:process 1 :type :invoke :f :read}"), HasSubstr("event 0: found an event without"));
+  EXPECT_THAT(events_of_text(read + answer + read + answer),
+              ElementsAre("0 invoke read nil", "0 ok read 1", "1 invoke read nil", "1 ok read 1"));
+  EXPECT_THAT(refusal_of(read + read + answer), HasSubstr("is still pending"));
+  EXPECT_THAT(refusal_of(read + answer + answer), HasSubstr("has no pending operation"));
 }
 
 TEST(UnderstoodTexts, AreWhatJepsenPrints) {
@@ -367,21 +362,18 @@ TEST(Refusals, NameTheRealCause) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       {std::string("\xff\xfe{\0\"\0", 6),
        "h:1:1: found UTF-16 text; expected UTF-8; convert the file with iconv -f UTF-16"},
-      {std::string("{\0\"\0p\0", 6), "found UTF-16 text"},
+      {std::string("{\0\"\0p\0", 6), "binary data or UTF-16 text; expected UTF-8"},
       {"<!DOCTYPE html>\n<html>", "h:1:1: found a web page or XML; expected a history; if you saved a page"},
-      {"who,what,when\n0,write,3\n", "h:1:1: found a table (CSV); expected columns named process, type, f and value"},
-      {"0,invoke,write,3\n", "found a table without a header"},
+      {"who,what,when\n0,write,3\n",
+       "a table with a header such as process,type,f,value (declare other names with --field"},
+      {"0,invoke,write,3\n",
+       R"(found "0,invoke,write,3"; expected a history: JSON, EDN, Jepsen's log, or a table with a header)"},
       {"PK\x03\x04zip", "found a zip archive or a spreadsheet"},
       {"JEPSEN\x01", "found Jepsen's binary format; expected the history.edn"},
-      {"nodes: 3\n", "h:1:1: found 'nodes:'; expected a history: JSON Lines"},
-      {R"([{"ClientId":1,"Input":{"op":1},"Call":1,"Output":{},"Return":2}])",
-       "--field op=Input.op:0=get,1=put,2=append"},
+      {"nodes: 3\n", R"(h:1:1: found "nodes: 3"; expected a history: JSON)"},
+      {R"([{"ClientId":1,"Input":{"op":1},"Call":1,"Output":{},"Return":2}])", "--field op=Input.op:1=MEANING"},
   };
   for (const auto& [text, cause] : cases) EXPECT_THAT(refusal_of(text), HasSubstr(cause)) << text;
-  EXPECT_THAT(understood("{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":\"Stra\xdf"
-                         "e 1\"}\n")
-                  .warnings,
-              ElementsAre(HasSubstr("h: byte 49 is not valid UTF-8")));
   for (const std::string blank : {"", "\r\r", "\n", "  \t"}) {
     EXPECT_THAT(understood(blank).events, IsEmpty());
     EXPECT_THAT(understood(blank).warnings, ElementsAre("h: the file is empty"));

@@ -1,7 +1,6 @@
 #include "checker/pipeline/check_file.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -10,11 +9,10 @@
 #include <utility>
 
 #include "checker/etcd/check_report.h"
-#include "checker/formats/derived/continued_processes.h"
 #include "checker/formats/derived/derived_stream.h"
+#include "checker/formats/derived/event_order.h"
 #include "checker/formats/derived/implied_calls.h"
 #include "checker/formats/derived/keyed_values.h"
-#include "checker/formats/derived/order_of_times.h"
 #include "checker/formats/held_history.h"
 #include "checker/history.h"
 #include "checker/pipeline/exercised.h"
@@ -76,7 +74,7 @@ void compare_with_stricter(Finding& finding, Assumptions assumed, HistoryStream&
   }
 }
 
-CheckedPart check_in_line_order(const FileRequest& request, const Background& background, HistoryStream& history) {
+CheckedPart check_part(const FileRequest& request, const Background& background, HistoryStream& history) {
   Assumptions assumed = assumptions_for(request, background, history);
   CheckResult result = check_as(assumed.judge, assumed, history);
   if (result.initially) assumed.initial = *result.initially;
@@ -94,23 +92,6 @@ CheckedPart check_in_line_order(const FileRequest& request, const Background& ba
     finding.summary = std::move(why);
   }
   return {.assumptions = std::move(assumed), .result = std::move(result)};
-}
-
-CheckedPart check_part(const FileRequest& request, const Background& background, HistoryStream& history) {
-  CheckedPart part = check_in_line_order(request, background, history);
-  Finding& finding = part.result.finding;
-  const bool valid = finding.verdict == Verdict::valid;
-  if (!valid && finding.verdict != Verdict::invalid) return part;
-  std::optional<std::string> contradiction = contradiction_of_times(history);
-  if (!contradiction) return part;
-  try {
-    const CheckedPart sorted = check_in_line_order(request, background, *in_order_of_times(history));
-    if (sorted.result.finding.verdict == finding.verdict) return part;
-  } catch (const MalformedHistory&) {  // a completion before its invocation, or the like
-  }
-  if (valid) finding.summary = "valid in the order of the lines, but not in the order of their timestamps";
-  make_unknown(finding, std::move(*contradiction));
-  return part;
 }
 
 // The models of the workloads in a mixed run of ours, by the name of their check; empty: this is not such a run.
@@ -204,6 +185,23 @@ std::vector<CheckedPart> check_parts(const FileRequest& request, HistoryStream& 
   return parts;
 }
 
+// nullptr: no process continues after an indeterminate operation, or one has two open operations.
+std::unique_ptr<HistoryStream> with_new_processes_after_info(HistoryStream& history) {
+  HistoryFile file = read_in_full(history);
+  std::map<Process, EventType> previous;
+  std::vector<std::int64_t> ranks;
+  bool continues = false;
+  for (const Event& event : file.events) {
+    ranks.push_back(std::ssize(ranks));
+    if (event.process == nemesis_process) continue;
+    const EventType before =
+        std::exchange(previous.try_emplace(event.process, EventType::ok).first->second, event.type);
+    if (before == EventType::invoke && event.type == EventType::invoke) return nullptr;
+    continues = continues || before == EventType::info;
+  }
+  return continues && order_events(file, ranks) ? held(std::move(file)) : nullptr;
+}
+
 CheckedFile check_reading(const FileRequest& request, std::unique_ptr<HistoryStream> history) {
   CheckedFile checked{.history = std::move(history), .parts = {}};
   try {
@@ -225,7 +223,35 @@ void make_violations_unknown(CheckedFile& checked, const std::string& why) {
   }
 }
 
-CheckedFile check_completions(const FileRequest& request, const HistoryFile& completions) {
+// Either the lines or the times may misstate the order, so a verdict must hold for both.
+CheckedFile check_both_orders(const FileRequest& request, std::unique_ptr<HistoryStream> history) {
+  CheckedFile by_lines = check_reading(request, std::move(history));
+  const Verdict verdict = by_lines.verdict();
+  if (verdict != Verdict::valid && verdict != Verdict::invalid) return by_lines;
+  const auto inversion = by_lines.history->statistics().first_inversion();
+  if (!inversion) return by_lines;
+  if (HistoryFile file = read_in_full(*by_lines.history); order_by_time(file)) {
+    file.format += ", with the events numbered in the order of their times";
+    CheckedFile by_times = check_reading(request, held(std::move(file)));
+    if (by_times.verdict() == verdict) return verdict == Verdict::valid ? std::move(by_lines) : std::move(by_times);
+  }
+  const std::string& time = by_lines.history->notes().time_field;
+  const std::string why = fmt::format(
+      "The order of the lines contradicts their timestamps, and the verdict depends on it: event {} has an earlier "
+      "timestamp than event {}. To order the events by their timestamps, pass {}. To use the order of the lines, give "
+      "that field the role ignore.",
+      inversion->second, inversion->first, field_flag({.role = Role::time, .path = time}));
+  make_violations_unknown(by_lines, why);
+  if (verdict == Verdict::invalid) return by_lines;
+  Finding& finding = by_lines.parts.front().result.finding;
+  finding.summary = "valid in the order of the lines, but not in the order of their timestamps";
+  make_unknown(finding, why);
+  return by_lines;
+}
+
+CheckedFile check_completions(const FileRequest& request, HistoryStream& history) {
+  HistoryFile completions = read_in_full(history);
+  if (history.statistics().first_inversion()) order_by_time(completions);
   const auto with_calls = [&](CallTime time) {
     HistoryFile file = completions;
     file.events = with_implied_calls(completions.events, time);
@@ -287,43 +313,23 @@ CheckedFile check_etcd(FileRequest request, std::unique_ptr<HistoryStream> histo
   return checked;
 }
 
-CheckedFile check_bytes(const FileRequest& request, ByteSource& bytes) {
-  bytes.rewind();
-  auto history =
-      open_history(bytes, request.name, request.keyed, request.fields, ReadMemory(request.options.memory_limit));
+CheckedFile check_bytes(const FileRequest& request, ByteSource& bytes, Reading reading) try {
+  const ReadMemory memory(request.options.memory_limit);
+  auto history = open_history(bytes, request.name, request.keyed, request.fields, memory, reading);
   if (history->notes().etcd_report) return check_etcd(request, std::move(history));
-  if (has_only_completions(*history)) return check_completions(request, read_in_full(*history));
-  return check_reading(request, std::move(history));
-}
-
-CheckedFile check_both_outcomes(const FileRequest& request, ByteSource& bytes) {
-  CheckedFile checked = check_bytes(request, bytes);
-  const HistoryNotes& notes = checked.history->notes();
-  if (checked.verdict() == Verdict::invalid && !notes.unread_outcome.empty()) throw BadRequest(notes.unread_outcome);
-  if (checked.verdict() != Verdict::valid || notes.mappings_for_failure.empty()) return checked;
-  FileRequest strict = request;
-  std::vector<std::string> as_failed, as_indeterminate;
-  for (const std::string& text : notes.mappings_for_failure) {
-    FieldMapping mapping = parse_field_mapping(text);
-    std::erase_if(strict.fields, [&](const FieldMapping& one) { return one.path == mapping.path; });
-    strict.fields.push_back(mapping);
-    as_failed.push_back(field_flag(mapping));
-    mapping.meanings.back().second = "info";
-    as_indeterminate.push_back(field_flag(mapping));
-  }
-  CheckedFile if_failed = check_bytes(strict, bytes);
-  if (if_failed.verdict() != Verdict::invalid) return checked;
-  make_violations_unknown(if_failed,
-                          fmt::format("This is a violation if an operation that is reported as unsuccessful had no "
-                                      "effect ({}), but not if it may have timed out ({}).",
-                                      fmt::join(as_failed, " "), fmt::join(as_indeterminate, " ")));
-  return if_failed;
+  if (has_only_completions(*history)) return check_completions(request, *history);
+  return check_both_orders(request, std::move(history));
+} catch (const NeedsMapping&) {
+  if (reading == Reading::as_log) throw;
+  return check_bytes(request, bytes, Reading::as_log);
 }
 
 }  // namespace
 
 CheckedFile check_file(const FileRequest& request, ByteSource& bytes) {
-  CheckedFile checked = check_both_outcomes(request, bytes);
+  CheckedFile checked = check_bytes(request, bytes, Reading::by_format);
+  const std::string& question = checked.history->notes().question_if_invalid;
+  if (checked.verdict() == Verdict::invalid && !question.empty()) throw BadRequest(question);
   if (checked.verdict() == Verdict::valid && !checked.history->notes().omissions.empty()) {
     Finding& finding = checked.parts.front().result.finding;
     make_unknown(finding, "The rest of the input passed: " + finding.summary);

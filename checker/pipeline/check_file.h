@@ -7,7 +7,6 @@
 //   an inferred model       the model, and its weaker or stricter variant
 //   unsorted timestamps     the order of the lines, and the order of the times
 //   only completions        sequential operations, and concurrent ones
-//   a bare `false`          an indeterminate outcome, and a failure
 //
 // If the reader discarded data that could change the verdict (HistoryNotes::omissions), `valid` becomes `unknown`.
 

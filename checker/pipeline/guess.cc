@@ -55,32 +55,6 @@ constexpr ModelWord words[] = {
     {"assign", WordKind::log},        {"subscribe", WordKind::log},
 };
 
-// Functions that identify objects for which there is no judge.
-struct Unjudged {
-  std::string_view f, what;
-};
-constexpr Unjudged unjudged[] = {
-    {"echo", "an echo server"},
-};
-
-// Other words for functions that some judge understands.
-struct Synonym {
-  std::string_view f, known;
-};
-constexpr Synonym synonyms[] = {
-    {"r", "read"},          {"w", "write"},         {"set", "write"},        {"compare-and-set", "cas"},
-    {"incr", "increment"},  {"decr", "decrement"},  {"insert", "add"},       {"remove", "delete"},
-    {"push", "enqueue"},    {"pop", "dequeue"},     {"publish", "enqueue"},  {"consume", "dequeue"},
-    {"transaction", "txn"}, {"final-read", "read"}, {"strong-read", "read"}, {"del", "delete"},
-};
-
-std::string cure_for(std::string_view unknown) {
-  const Synonym* same =
-      std::find_if(std::begin(synonyms), std::end(synonyms), [&](const Synonym& one) { return one.f == unknown; });
-  if (same != std::end(synonyms)) return fmt::format("if it means {}, rename it", same->known);
-  return "`ordeal list models` shows the operations of each model";
-}
-
 // The function of ["append", key, value]; nullptr if the value is no access to a register or list.
 const std::string* access_function(const Value& value) {
   const List* triple = value.get_if<List>();
@@ -91,10 +65,13 @@ const std::string* access_function(const Value& value) {
 
 }  // namespace
 
+bool is_known_function(std::string_view f) {
+  return std::ranges::find(words, f, &ModelWord::f) != std::end(words);
+}
+
 // Which kinds of functions a history calls.
 struct JudgeGuesser::Functions {
   bool kinds[static_cast<std::size_t>(WordKind::past) + 1] = {};
-  const Unjudged* unjudged = nullptr;
   std::string unknown = {};  // the first function that no judge understands
   bool operator()(WordKind kind) const { return kinds[static_cast<std::size_t>(kind)]; }
 };
@@ -177,8 +154,6 @@ JudgeGuesser::Functions JudgeGuesser::functions(const Vocabulary& vocabulary) co
     const std::string& name = vocabulary.verb_name(static_cast<Verb>(f));
     const ModelWord* word =
         std::find_if(std::begin(words), std::end(words), [&](const ModelWord& one) { return one.f == name; });
-    const Unjudged* known = std::ranges::find(unjudged, name, &Unjudged::f);
-    if (saw.unjudged == nullptr && known != std::end(unjudged)) saw.unjudged = known;
     if (word != std::end(words) && (word->kind != WordKind::insert || inserts_pairs_)) {
       saw.kinds[static_cast<std::size_t>(word->kind)] = true;
     } else if (saw.unknown.empty()) {
@@ -197,10 +172,6 @@ JudgeGuess chosen(std::string_view name, std::string_view because) {
 JudgeGuess no_guess(std::string_view because) {
   return {.judge = nullptr,
           .why = fmt::format("cannot detect the model, because {}; specify one with --model", because)};
-}
-
-JudgeGuess none_yet(std::string_view what) {
-  return {.judge = nullptr, .why = fmt::format("these are operations on {}, which no model supports", what)};
 }
 
 }  // namespace
@@ -236,11 +207,12 @@ JudgeGuess JudgeGuesser::guess_transactions() const {
 JudgeGuess JudgeGuesser::guess(const Vocabulary& vocabulary) const {
   const Functions saw = functions(vocabulary);
   if (saw(WordKind::log) || log_transactions_) return chosen("log", "the history sends records to logs and polls them");
-  if (saw.unjudged != nullptr) return none_yet(fmt::format("{} (\"{}\")", saw.unjudged->what, saw.unjudged->f));
   if (!saw.unknown.empty()) {
     return {.judge = nullptr,
-            .why = fmt::format("cannot detect the model, because no model supports the operation \"{}\"; {}",
-                               saw.unknown, cure_for(saw.unknown))};
+            .why = fmt::format(
+                "cannot detect the model, because no model supports the operation \"{}\"; `ordeal list models` shows "
+                "the operations of each model, and --field op=FIELD:WORD=OPERATION renames one",
+                saw.unknown)};
   }
   if (saw(WordKind::generate) || saw(WordKind::insert)) {
     const auto kinds = std::count(std::begin(saw.kinds), std::end(saw.kinds), true);

@@ -2,7 +2,7 @@
 //
 // It looks only at the names of functions and the shapes of values. If the history does not tell, it prefers the judge
 // that forbids least, and it gives its reason, so that a person can disagree. Operations that no judge understands
-// (such as logs of messages) are named as what they are, and never judged as something else.
+// are never judged as something else.
 
 #pragma once
 
@@ -24,6 +24,9 @@ struct JudgeGuess {
   // The judge of a stricter guarantee that the history suggests but does not prove; empty: none.
   std::string_view stricter = {};
 };
+
+// Whether some model has an operation of this name.
+bool is_known_function(std::string_view f);
 
 // Call see() for as many events as are cheap to look at, in order, then guess().
 class JudgeGuesser {

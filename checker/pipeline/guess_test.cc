@@ -68,9 +68,7 @@ TEST(GuessedJudge, FollowsFromWhatTheEventsHold) {
       {"0 invoke txn [[append x 1]]; 0 ok txn [[append x 1]]", "txn", "txn, because transactions append to lists"},
       {"0 invoke frob 1; 0 ok frob 1", "",
        "cannot detect the model, because no model supports the operation \"frob\"; `ordeal list models` shows the "
-       "operations of each model"},
-      {"0 invoke push 1; 0 ok push 1", "",
-       "cannot detect the model, because no model supports the operation \"push\"; if it means enqueue, rename it"},
+       "operations of each model, and --field op=FIELD:WORD=OPERATION renames one"},
       {"0 invoke add 1; 0 ok add 1; 0 invoke add 1; 0 ok add 1", "counter",
        "counter, because the history adds the same number more than once"},
       {"0 invoke acquire; 1 invoke read", "",

@@ -30,11 +30,14 @@ void HistoryStatistics::count_error(std::string_view error) {
                                                             std::size_t function, std::string_view error) {
   if (!last_) stall_.last_ok = stamp.time;
   last_ = stamp.time;
-  const bool is_timed = stamp.time != Time(0);
+  if (stamp.time != Time(0)) {
+    if (stamp.time < latest_.time && !inversion_) inversion_ = Inversion{latest_.index, stamp.index};
+    latest_ = stamp;
+  }
   Invocation& call = invocation_of(process);
   if (type == EventType::invoke || !call.is_open) ++counts_[function][static_cast<std::size_t>(EventType::invoke)];
   if (type == EventType::invoke) {
-    call = {.own = stamp, .predecessor = is_timed ? latest_ : Stamp(), .function = function, .is_open = true};
+    call = {.own = stamp, .function = function, .is_open = true};
     return;
   }
   ++counts_[call.is_open ? call.function : function][static_cast<std::size_t>(type)];
@@ -43,10 +46,6 @@ void HistoryStatistics::count_error(std::string_view error) {
     if (call.is_open) latencies_.add(stamp.time - call.own.time);
   } else if (!error.empty()) {
     count_error(error);
-  }
-  if (call.is_open && is_timed) {
-    if (stamp.time < call.predecessor.time && !inversion_) inversion_ = Inversion{stamp.index, call.predecessor.index};
-    latest_ = std::array{latest_, call.own}[call.own.time > latest_.time ? 1 : 0];  // a branch would be unpredictable
   }
   call.is_open = false;
   if (static_cast<std::size_t>(process) >= low_process_limit) high_processes_.erase(process);

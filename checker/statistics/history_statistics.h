@@ -34,9 +34,9 @@ class HistoryStatistics {
   struct Outcomes {
     std::uint64_t ok = 0, fail = 0, info = 0;
   };
-  // By the timestamps, event `completion` precedes event `invocation`. By the lines, its whole operation follows.
+  // Two events of clients, in the order of the lines. The second one has the earlier timestamp.
   struct Inversion {
-    std::uint64_t completion = 0, invocation = 0;
+    std::uint64_t first = 0, second = 0;
   };
 
   // Returns when the process invoked the operation that was open before this event.
@@ -59,7 +59,7 @@ class HistoryStatistics {
     Time time{0};
   };
   struct Invocation {
-    Stamp own, predecessor;  // the latter is `latest_` at that event
+    Stamp own;
     std::size_t function = 0;
     bool is_open = false;
   };
@@ -79,7 +79,7 @@ class HistoryStatistics {
   Durations latencies_{100'000, 10};
   Stall stall_;
   std::optional<Time> last_;  // of the clients' events
-  Stamp latest_;              // the invocation with the highest timestamp among the completed operations
+  Stamp latest_;              // the last event of a client that has a timestamp
   std::optional<Inversion> inversion_;
   History fault_events_;
 };

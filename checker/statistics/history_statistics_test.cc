@@ -18,7 +18,7 @@ std::string statistics_text(const HistoryStatistics& all) {
   for (const auto& [f, counts] : all.outcomes())
     text += fmt::format("{} {}/{}/{}, ", f, counts.ok, counts.fail, counts.info);
   for (const auto& [error, count] : all.errors()) text += fmt::format("{} {}, ", error, count);
-  if (const auto& one = all.first_inversion()) text += fmt::format("{} before {}, ", one->completion, one->invocation);
+  if (const auto& one = all.first_inversion()) text += fmt::format("{} before {}, ", one->second, one->first);
   return text + fmt::format("median {}, stall {}, open {}, faults {}", all.latencies().quantile(0.5).count(),
                             all.longest_stall().count(), all.open_invocations().size(), all.fault_events().size());
 }
@@ -42,7 +42,7 @@ TEST(HistoryStatistics, CountsUnpairedEventsAndFindsInvertedTimesForAnyProcessNu
     add(0, EventType::invoke, "write", 800ns);
     add(0, EventType::invoke, "read", 900ns);
     EXPECT_EQ(statistics_text(statistics),
-              "cas 0/1/0, read 1/0/1, write 1/0/1, mismatch 1, 3 before 0, median 40, stall 300, open 1, faults 0");
+              "cas 0/1/0, read 1/0/1, write 1/0/1, mismatch 1, 2 before 1, median 40, stall 300, open 1, faults 0");
   }
 }
 

@@ -123,7 +123,8 @@ Action declare_check(CLI::App& app) {
       ->capture_default_str();
   app.add_option("--field", flags->fields,
                  "Declare the role of a field in another program's log, and optionally the meaning of its values: "
-                 "outcome=Output.Ok, op=Input.Op:0=get,1=put. Repeatable. Roles: " +
+                 "outcome=Output.Ok, op=Input.Op:0=get,1=put. A verdict needs a role for every field that varies. "
+                 "Repeatable. Roles: " +
                      checker::role_names())
       ->allow_extra_args(false)
       ->type_name("ROLE=FIELD");

@@ -62,7 +62,24 @@ void warn_about_lost_notes(const checker::HistoryNotes& notes, const std::string
   if (notes.etcd_report)
     warn("the output lacks watches, compactions, versions and reads at a revision; check the report itself");
   for (const checker::Omission& omission : notes.omissions) warn("the output lacks " + to_string(omission));
-  if (!notes.unread_outcome.empty()) os::log_warning("{}", notes.unread_outcome);
+  if (!notes.question_if_invalid.empty())
+    warn("writes that reported `false` are written as failed; if they may have timed out, declare that with --field");
+}
+
+// Reads JSON Lines once before anything is written, because a field that needs a mapping may first occur in the last
+// line.
+std::unique_ptr<checker::HistoryStream> open_input(const ConvertFlags& flags, checker::ByteSource& bytes) {
+  const auto open = [&](checker::Reading reading) {
+    return checker::open_history(bytes, shown_name(flags.from), *checker::keyed_named(flags.keyed),
+                                 field_mappings(flags.fields), {}, reading);
+  };
+  try {
+    auto history = open(checker::Reading::by_format);
+    if (history->format().starts_with("JSON Lines")) history->statistics();
+    return history;
+  } catch (const checker::NeedsMapping&) {
+    return open(checker::Reading::as_log);
+  }
 }
 
 int convert_by_key(const ConvertFlags& flags, checker::HistoryStream& history) {
@@ -90,8 +107,7 @@ int convert(const ConvertFlags& flags) {
   must_exist(flags.from);
   refuse_same_file(flags);
   const auto bytes = open_bytes(flags.from);
-  const auto history = checker::open_history(*bytes, shown_name(flags.from), *checker::keyed_named(flags.keyed),
-                                             field_mappings(flags.fields));
+  const auto history = open_input(flags, *bytes);
   warn_about_lost_notes(history->notes(), shown_name(flags.from));
   if (flags.by_key) return convert_by_key(flags, *history);
   const auto sink = open_sink(flags.to);

@@ -178,8 +178,16 @@ checker::CheckResult check_driver_history(const DriverHistorySpec& spec, const R
   }
   return result;
 } catch (const std::exception& error) {
-  return {{checker::Finding{driver_history_check, Verdict::unknown,
-                            "cannot check `test.history`: " + printable(error.what(), 1000)}}};
+  // A question about the log's fields goes on to quote shortened values, in which a secret would not be recognized.
+  const std::string_view message = error.what(), first_line = message.substr(0, message.find('\n'));
+  std::string summary = "cannot check `test.history`: " + printable(first_line, 1000);
+  if (first_line != message) {
+    summary += fmt::format(
+        " Run `ordeal check` on nodes/{}/data/{} in the run directory, and list the arguments of --field that it needs "
+        "in `test.history.fields`.",
+        commands_directory, spec.path);
+  }
+  return {{checker::Finding{driver_history_check, Verdict::unknown, std::move(summary)}}};
 }
 
 }  // namespace ordeal::harness

@@ -19,12 +19,14 @@ constexpr std::array<std::string_view, 18> names_of_roles = {
 
 void check_meaning(Role role, std::string_view meaning) {
   std::vector<std::string_view> allowed;
-  if (role == Role::op && !meaning.empty()) return;
+  if (meaning.empty() || meaning == "MEANING") throw std::invalid_argument("replace MEANING by the value's meaning");
+  if (role == Role::op) return;
   if (role == Role::type) allowed = {"invoke", "ok", "fail", "info"};
-  if (role == Role::outcome || role == Role::error) allowed = {"ok", "fail", "info", "absent", "mismatch"};
+  if (role == Role::outcome || role == Role::error || role == Role::result)
+    allowed = {"ok", "fail", "info", "absent", "mismatch"};
   if (role == Role::found) allowed = {"true", "false"};
   if (allowed.empty()) {
-    throw std::invalid_argument("VALUE=MEANING needs a meaning, and one of the roles op, type, outcome, error, found");
+    throw std::invalid_argument("VALUE=MEANING needs one of the roles op, type, result, outcome, error and found");
   }
   if (std::ranges::find(allowed, meaning) != allowed.end()) return;
   throw std::invalid_argument(
@@ -32,6 +34,17 @@ void check_meaning(Role role, std::string_view meaning) {
 }
 
 }  // namespace
+
+const std::string* FieldMapping::meaning_of(std::string_view word, bool exactly) const {
+  const std::pair<std::string, std::string>* best = nullptr;
+  for (const auto& one : meanings) {
+    const std::string_view pattern = one.first;
+    if (pattern == word) return &one.second;
+    const bool matches = pattern.ends_with('*') && word.starts_with(pattern.substr(0, pattern.size() - 1));
+    if (matches && !exactly && !word.empty() && (best == nullptr || pattern.size() > best->first.size())) best = &one;
+  }
+  return best == nullptr ? nullptr : &best->second;
+}
 
 FieldMapping parse_field_mapping(std::string_view text) {
   const std::size_t equals = text.find('=');
@@ -45,8 +58,11 @@ FieldMapping parse_field_mapping(std::string_view text) {
   FieldMapping mapping{.role = static_cast<Role>(role - names_of_roles.begin()),
                        .path = std::string(text.substr(0, colon))};
   for (std::size_t at = colon; at < text.size();) {
-    // The value ends at the next '=', so it may contain commas.
-    const std::size_t middle = text.find('=', at), end = text.find(',', middle);
+    // The value may contain commas, and also a '=' that no single word follows, as in "code = 5, retry".
+    std::size_t middle = text.find('=', at), end = 0;
+    while ((end = text.find_first_of(",= ", middle == text.npos ? middle : middle + 1)) != text.npos &&
+           text[end] != ',')
+      middle = text.find('=', middle + 1);
     if (middle == text.npos) {
       throw std::invalid_argument(fmt::format("`{}` is not VALUE=MEANING", printable(text.substr(at + 1))));
     }
@@ -58,7 +74,7 @@ FieldMapping parse_field_mapping(std::string_view text) {
 }
 
 std::string to_string(const FieldMapping& mapping) {
-  std::string text = fmt::format("{}={}", names_of_roles[static_cast<std::size_t>(mapping.role)], mapping.path);
+  std::string text = fmt::format("{}={}", name_of(mapping.role), mapping.path);
   char separator = ':';
   for (const auto& [value, meaning] : mapping.meanings) {
     text += fmt::format("{}{}={}", std::exchange(separator, ','), value, meaning);
@@ -67,7 +83,11 @@ std::string to_string(const FieldMapping& mapping) {
 }
 
 std::string field_flag(const FieldMapping& mapping) {
-  const std::string text = printable(to_string(mapping));
+  return field_flag(to_string(mapping));
+}
+
+std::string field_flag(std::string_view argument) {
+  const std::string text = printable(argument);
   const auto is_plain = [](char c) {
     return is_letter(c) || is_digit(c) || std::string_view("=:,._-").find(c) != std::string_view::npos;
   };
@@ -75,6 +95,10 @@ std::string field_flag(const FieldMapping& mapping) {
   std::string quoted = "--field '";
   for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return quoted + "'";
+}
+
+std::string_view name_of(Role role) {
+  return names_of_roles[static_cast<std::size_t>(role)];
 }
 
 std::string role_names() {

@@ -3,18 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <set>
 #include <utility>
 
-#include <cmath>
+#include "checker/formats/derived/event_order.h"
 #include "checker/formats/event_fields.h"
-#include "checker/formats/foreign/client_files.h"
-#include "checker/formats/foreign/client_processes.h"
 #include "checker/formats/foreign/log_outcomes.h"
 #include "checker/formats/foreign/versioned_puts.h"
-#include "checker/formats/jepsen/edn_forms.h"
 #include "checker/formats/text/characters.h"
+#include "checker/pipeline/guess.h"
 
 namespace ordeal::checker {
 namespace {
@@ -22,440 +21,374 @@ namespace {
 // Programs that log an operation without a return give it the largest 64-bit time.
 constexpr long double never_ends = 9.2e18L;
 
-Records records_or_columns(const std::vector<NamedText>& files, ReadMemory memory) {
-  Records records;
-  for (std::size_t i = 0; i < files.size(); ++i) {
-    Records more = records_in(files[i].text, files[i].name, memory);
-    if (files.size() > 1 && more.format.empty()) {
-      throw FormatError(
-          fmt::format("{}: found no readable records; pass only the files that hold the history", files[i].name));
-    }
-    for (Record& record : more.all) records.all.emplace_back(std::move(record)).file = i;
-    records.format = std::move(more.format);
-    records.columns = std::move(more.columns);
-    records.passed_over += more.passed_over;
-    records.unread += more.unread;
-  }
-  if (!records.all.empty() || records.columns.empty()) return records;
-  // An empty record, so that the names of the columns are examined in a table without rows, too.
-  Record& record = records.all.emplace_back();
-  for (const std::string& name : records.columns) record.fields.emplace_back(name, Nil());
-  return records;
+// Integers count nanoseconds, as in our own format. Fractions count seconds, or the largest unit that does not
+// overflow.
+void set_times(History& events, const std::vector<long double>& times) {
+  const auto [first, last] = std::ranges::minmax(times);
+  const long double origin = first > 0 ? 0 : first - 1;  // a clock may be negative, and 0 would mean no time
+  long double unit = std::ranges::all_of(times, [](long double time) { return time == std::floor(time); }) ? 1 : 1e9L;
+  while ((last - origin) * unit > never_ends) unit /= 1000;
+  for (std::size_t i = 0; i < events.size(); ++i)
+    events[i].time = std::chrono::nanoseconds(std::llround((times[i] - origin) * unit));
 }
 
 class LogReader {
  public:
-  LogReader(std::vector<NamedText> files, const std::string& file_name, const std::vector<FieldMapping>& mappings,
-            ReadMemory memory)
-      : files_(std::move(files)),
-        file_name_(file_name),
-        records_(records_or_columns(files_, memory)),
-        fields_(records_.all, mappings) {
-    // A record that names neither client nor operation is about the test, such as its settings.
-    for (const LogRow& row : fields_.rows()) {
-      const bool is_operation = !row.text(Role::client).empty() || !row.text(Role::op).empty() ||
-                                is_transaction(row.value(Role::value)) || has_boolean_type(row) ||
-                                (files_.size() > 1 && !fields_.has(Role::client) && row.find(Role::type) != nullptr);
-      if (is_operation) {
-        rows_.push_back(&row);
-      } else if (std::ranges::any_of(row.cells, holds_data) || known_type(row) == EventType::fail) {
-        ++anonymous_records_;
-      }
-    }
-    const auto has_role = [&](Role role) {
-      return rows_.empty() ? fields_.has(role) : rows_[0]->find(role) != nullptr;
-    };
-    has_times_ = has_role(Role::start) && fields_.has(Role::end) && (has_role(Role::end) || !has_role(Role::type));
-    if (has_times_) reassign_types();
-    has_calls_ = has_times_ ||
-                 std::ranges::any_of(rows_, [](const LogRow* row) { return known_type(*row) == EventType::invoke; });
-    const bool has_client =
-        has_role(Role::client) || files_.size() > 1 || (!rows_.empty() && (!has_calls_ || has_boolean_type(*rows_[0])));
-    const bool has_op = fields_.has(Role::op) || (!rows_.empty() && is_transaction(rows_[0]->value(Role::value)));
-    missing_ = !has_client ? "client" : !has_op ? "op" : !has_times_ && !has_role(Role::type) ? "type" : "";
-  }
+  LogReader(const std::vector<NamedText>& files, const Records& records, const std::vector<FieldMapping>& mappings)
+      : files_(files), records_(records), fields_(records.all, mappings) {}
 
-  LogFields& fields() { return fields_; }
-  bool has_records() const { return !records_.all.empty(); }
-  bool has_times() const { return has_times_; }
-  bool is_usable() const { return missing_.empty(); }
+  const LogFields& fields() const { return fields_; }
 
-  std::string how_to_map() const {
-    return fmt::format("specify the field with --field {}=FIELD{}; the fields are {}", missing_,
-                       missing_ == "type" ? ", or the times with --field start=FIELD --field end=FIELD" : "",
-                       fields_.names());
-  }
-
-  HistoryFile read() {
-    std::vector<std::set<std::string>> names_by_file(files_.size());
-    for (const LogRow* row : rows_) {
-      if (!is_nemesis(*row)) names_by_file[row->file].insert(row->text(Role::client));
+  HistoryFile read(const std::string& name) {
+    const bool is_jepsens = records_.format == "EDN" && !fields_.has_whole_operations();
+    HistoryFile file{
+        .events = {}, .format = records_.format + " of another program", .nil_reads_say_nothing = is_jepsens};
+    if (records_.ignored > 0)
+      file.warnings.push_back(fmt::format("{}: ignored lines that are not operations: {}", name, records_.ignored));
+    file.notes.omit("record", "found in a damaged line; put each record on a line of its own", records_.damaged);
+    file.notes.omit("record", "neither a client nor an operation is named", fields_.anonymous_records());
+    if (fields_.rows().empty()) return file;
+    leave_missing_roles();
+    leave_fields_without_role(/*only_if_they_vary=*/true);
+    try {
+      if (!question_.lacks_role()) read_events(name, file);
+    } catch (const FormatError&) {
+      if (!question_.is_open()) throw;  // otherwise the incomplete mapping is the likely cause
     }
-    files_name_clients_ = files_name_clients(files_, names_by_file);
-    is_versioned_ = has_versioned_puts();
-    std::set<std::string> names;
-    for (const LogRow* row : rows_) names.insert(client_name(*row));
-    ClientProcesses clients(names);
-    LogOutcomes outcomes(fields_, file_name_, files_);
-    HistoryFile file{.events = has_times_ ? from_operations(outcomes, clients) : from_events(outcomes, clients),
-                     .format = fmt::format("{} of another program", records_.format),
-                     .nil_reads_say_nothing = records_.format == "EDN"};
-    for (std::size_t i = 0; i < file.events.size(); ++i) file.events[i].index = i;
-    if (!names.contains("")) file.notes.clients = clients.names();
-    if (!has_times_) add_times(file.events);
-    if (!has_times_ && files_.size() > 1) file = merge_by_time({{file_name_, ""}}, {std::move(file)});
-    outcomes.finish(file);
-    if (is_versioned_) rewrite_versioned_puts(file);
-    note_omissions(file.notes);
-    if (records_.passed_over > 0) {
-      file.warnings.push_back(
-          fmt::format("{}: ignored lines that are not operations: {}", file_name_, records_.passed_over));
-    }
-    return file;
+    if (!question_.is_open()) return file;
+    throw FormatError(fmt::format("{}: no verdict, because ordeal does not know what a part of this log means.\n{}",
+                                  name, question_.text(fields_, understood_)));
   }
 
  private:
   [[noreturn]] void reject(const LogRow& row, const std::string& found, std::string_view expected) const {
-    throw FormatError(fmt::format("{}:{}:1: found {}; expected {}", files_[row.file].name, row.line, found, expected));
+    throw FormatError(fmt::format("{}:{}:1: found {}; expected {}", files_[row.record->file].name, row.record->line,
+                                  found, expected));
   }
 
-  static bool holds_data(const LogCell& cell) {
-    const std::optional<Role> role = cell.column->meaning.role;
-    return (role == Role::key || role == Role::value) && !cell.value->is_nil();
+  bool has(Role role) const { return fields_.find(role) != nullptr; }
+
+  void leave_missing_roles() {
+    const auto is_txn = [](const LogRow& row) { return is_transaction(row.value(Role::value)); };
+    const bool has_events = !fields_.has_whole_operations();
+    if (!has(Role::op) && std::ranges::none_of(fields_.rows(), is_txn)) question_.leave_role(Role::op);
+    if (has_events && !has(Role::type)) question_.leave_role(Role::type);
+    if (has_events && has(Role::type) && !has(Role::time) && files_.size() > 1) question_.leave_role(Role::time);
   }
 
-  static bool is_put(std::string_view f) { return f == "put" || f == "write"; }
-
-  void note_omissions(HistoryNotes& notes) const {
-    notes.omit("record", "found in a damaged line or a second list; put each record on a line of its own",
-               records_.unread);
-    notes.omit("record", "neither a client nor an operation is named", anonymous_records_);
-    for (const LogRow* row : rows_) {
-      if (is_zero_value(row->value(Role::expected)) || is_nemesis(*row)) continue;
-      const std::string f = function_meant_by(row->text(Role::op));
-      if (!is_put(f) && f != "delete") continue;
-      notes.omit("condition", "only a cas can have an expected value; record conditional writes as cas, or pass " +
-                                  field_flag({.role = Role::ignore, .path = row->find(Role::expected)->column->path}));
+  void leave_fields_without_role(bool only_if_they_vary) {
+    for (const LogRow& row : fields_.rows()) {
+      for (const auto [column, value] : row.cells) {
+        if (column->meaning.role || is_unset(*value)) continue;
+        if (fields_.varies(*column) || !only_if_they_vary) question_.leave_field(*column, row);
+      }
     }
   }
 
+  // Whether each file has one client, whose name is missing or not unique, so that the file must name it.
+  bool files_name_clients() const {
+    std::vector<std::set<std::string>> clients(files_.size());
+    for (const LogRow& row : fields_.rows()) {
+      if (files_.size() > 1) clients[row.record->file].insert(row.text(Role::client));
+    }
+    std::map<std::string, std::size_t> owners;
+    for (std::size_t i = 0; i < files_.size(); ++i) {
+      for (const std::string& client : clients[i]) {
+        const auto [owner, is_new] = owners.emplace(client, i);
+        if (is_new) continue;
+        if (std::ranges::all_of(clients, [](const auto& names) { return names.size() <= 1; })) return true;
+        throw FormatError(fmt::format(
+            "{}: client {} also occurs in {}; several files must be the logs of different clients in one test, so "
+            "check separate histories one at a time",
+            files_[i].name, in_words(client), files_[owner->second].name));
+      }
+    }
+    return false;
+  }
+
+  std::string client_of(const LogRow& row) const {
+    return files_name_clients_ ? files_[row.record->file].name : row.text(Role::client);
+  }
+
+  EventType type_of(const LogRow& row) {
+    if (const auto type = type_meant_by(row.text(Role::type))) return *type;
+    if (row.find(Role::type) == nullptr) reject(row, "no type", "invoke, ok, fail or info in every record");
+    question_.leave_word(*row.find(Role::type), row);
+    return EventType::info;
+  }
+
+  // An id often just numbers the records, so it pairs them only if it is declared, or if nothing else can.
+  std::string pairing_id(const LogRow& row) const {
+    const LogCell* id = row.find(Role::id);
+    if (id == nullptr) return "";
+    const bool is_porcupines = row.value(Role::type).get_if<bool>() != nullptr;
+    return id->column->mapping != nullptr || is_porcupines || client_of(row).empty() ? unquoted(*id->value) : "";
+  }
+
+  std::vector<LogOperation> paired_records() {
+    std::vector<LogOperation> operations;
+    operations.reserve(fields_.rows().size());
+    std::map<std::pair<std::string, std::string>, std::size_t> open;  // by client and id
+    for (const LogRow& row : fields_.rows()) {
+      const EventType type = fields_.has_whole_operations() ? EventType::ok : type_of(row);
+      if (fields_.has_whole_operations() || !fields_.has_invocations()) {
+        operations.push_back({&row, !fields_.has_whole_operations() || has_end(row) ? &row : nullptr, type});
+        continue;
+      }
+      const auto [call, is_new] = open.try_emplace({client_of(row), pairing_id(row)}, operations.size());
+      if (is_new && type != EventType::invoke) {
+        reject(row,
+               fmt::format("a completion for client {}, which has no pending operation", printable(client_of(row))),
+               "an invocation before each completion");
+      }
+      if (is_new) {
+        operations.push_back({&row});
+        continue;
+      }
+      LogOperation& operation = operations[open.extract(call).mapped()];
+      if (type == EventType::invoke) {
+        reject(row,
+               fmt::format("an invocation by client {} while its operation from line {} is still pending",
+                           printable(client_of(row)), operation.first->record->line),
+               "one operation at a time per client, each with a completion (info if there was no response); if a field "
+               "pairs invocations with completions, pass --field id=FIELD");
+      }
+      operation.last = &row;
+      operation.type = type;
+    }
+    return operations;
+  }
+
+  // Some logs have a part of the request only in the record of the completion.
+  static const LogRow& row_with(Role role, const LogOperation& operation) {
+    return operation.last == nullptr || !is_unset(operation.first->value(role)) ? *operation.first : *operation.last;
+  }
+
+  std::string function_of(const LogOperation& operation) {
+    const LogRow& row = row_with(Role::op, operation);
+    std::string f = function_meant_by(row.text(Role::op));
+    if (f.empty() && is_transaction(row_with(Role::value, operation).value(Role::value))) return "txn";
+    if (f.empty()) reject(*operation.first, "no operation", "its name, such as read or write, in every record");
+    const LogCell& cell = *row.find(Role::op);
+    if (!is_known_function(f) && (cell.column->mapping == nullptr || is_digit(f[0]))) question_.leave_word(cell, row);
+    return f;
+  }
+
+  // The value of a read is its result or a placeholder, unless a structure selects what to read.
+  Value argument_of_read(const LogOperation& operation) {
+    const LogRow& row = *operation.first;
+    const LogCell *value = row.find(Role::value), *result = nullptr;
+    if (operation.last != nullptr) result = operation.last->find(Role::result);
+    if (result == nullptr && operation.last != nullptr) result = operation.last->find(Role::value);
+    if (value == nullptr || result == value) return Nil();
+    const List* list = value->value->get_if<List>();
+    if (value->value->get_if<Map>() != nullptr || (list != nullptr && (list->size() > 1 || list->empty())))
+      return *value->value;
+    if (result == nullptr || is_unset(*result->value) || is_zero_value(*value->value)) return Nil();
+    const bool is_explained = *result->value == *value->value || outcome_word(*result->value) ||
+                              result->column->declared(*result->value) != nullptr || value->column->mapping != nullptr;
+    if (!is_explained) {
+      question_.leave_field(*value->column, row);
+      question_.leave_field(*result->column, row);
+    }
+    return Nil();
+  }
+
+  Value argument_of(const LogOperation& operation, const std::string& f, HistoryNotes& notes) {
+    const LogRow& row = *operation.first;
+    const LogCell *expected = row.find(Role::expected), *replacement = row.find(Role::replacement);
+    for (const LogCell* cell : {expected, is_unset(row.value(Role::value)) ? nullptr : replacement}) {
+      if (f == "cas" || cell == nullptr || is_zero_value(*cell->value)) continue;
+      notes.omit("condition", "only a cas can have two values; record conditional writes as cas, or pass " +
+                                  field_flag({.role = Role::ignore, .path = cell->column->path}));
+    }
+    if (only_asks(f)) return argument_of_read(operation);
+    const bool needs_value = f == "write" || f == "put" || f == "cas" || f == "append";
+    Value value = f == "delete" ? Value() : (needs_value ? row_with(Role::value, operation) : row).value(Role::value);
+    const bool has_new = replacement != nullptr && (is_zero_value(value) || !is_zero_value(*replacement->value));
+    if (f != "cas") return is_unset(value) && has_new ? *replacement->value : value;
+    if (expected != nullptr) return List{*expected->value, has_new ? *replacement->value : value};
+    if (has_new) return List{value, *replacement->value};
+    if (value.get_if<List>() != nullptr) return value;
+    reject(row, "a cas without its two values", "[expected, new], or --field expected=FIELD --field new=FIELD");
+  }
+
   // Go writes the version in both the request and the response. A put uses the former, and a get the latter.
-  static std::optional<std::int64_t> version_of(const LogRow& row, Side side) {
+  std::int64_t version_in(const LogRow& row, Side side) const {
     constexpr std::int64_t largest = std::int64_t{1} << 62;
-    for (const LogCell& cell : row.cells) {
-      const LogColumn& column = *cell.column;
-      if (column.meaning.role != Role::version || (column.side != side && column.side != Side::top)) continue;
-      if (cell.value->is_nil()) continue;
-      const auto* version = cell.value->get_if<std::int64_t>();
-      return version != nullptr && *version >= 0 && *version < largest ? std::optional(*version) : std::nullopt;
+    for (const auto [column, value] : row.cells) {
+      if (column->meaning.role != Role::version || (column->side != side && column->side != Side::top)) continue;
+      const auto* version = value->get_if<std::int64_t>();
+      if (version != nullptr && *version >= 0 && *version < largest) return *version;
+      if (!value->is_nil()) reject(row, "the version " + in_words(*value), "a non-negative integer");
     }
     return 0;
   }
 
-  // Versions mean different things in different systems, so only a log with the fields of MIT 6.5840 needs no --field.
-  bool has_versioned_puts() {
-    std::vector<LogColumn*> versions = fields_.columns();
-    std::erase_if(versions, [](const LogColumn* one) { return one->meaning.role != Role::version; });
-    const auto is_declared = [](const LogColumn* one) { return one->mapping != nullptr; };
-    const auto is_usual = [&](const LogColumn* one) { return one->side == Side::input && fields_.has(Role::error); };
-    const bool declared = std::ranges::any_of(versions, is_declared);
-    if (!declared && std::ranges::none_of(versions, is_usual)) return false;
-    for (const LogRow* row : rows_) {
-      const std::string f = function_meant_by(row->text(Role::op));
-      if (is_nemesis(*row) || f.empty() || only_asks(f) || (is_put(f) && version_of(*row, Side::input))) continue;
-      if (!declared) return false;
-      reject(*row, "the operation " + in_words(f), "only gets, and puts whose version is a non-negative integer");
+  Event call_of(const LogOperation& operation, HistoryNotes& notes) {
+    Event call{.f = function_of(operation), .node = row_with(Role::node, operation).text(Role::node)};
+    if (std::string key = row_with(Role::key, operation).text(Role::key); !key.empty()) call.key = std::move(key);
+    if (const std::string key = operation.last == nullptr ? "" : operation.last->text(Role::key);
+        !key.empty() && key != call.key) {
+      reject(*operation.last, "the key " + in_words(key), "the key of the invocation, " + in_words(*call.key));
     }
-    for (LogColumn* column : versions) column->is_read = true;
-    return true;
-  }
-
-  // `events` has one event for each row. A field that decreases for some process is a duration, and is not used.
-  void add_times(History& events) const {
-    std::vector<long double> times;
-    std::map<Process, long double> latest;
-    for (std::size_t i = 0; i < events.size(); ++i) {
-      if (events[i].process == nemesis_process) continue;
-      const std::optional<long double> time = moment_in(rows_[i]->value(Role::time));
-      if (!time || !(*time < never_ends) || *time < std::exchange(latest[events[i].process], *time)) return;
-      times.push_back(*time);
+    call.value = argument_of(operation, call.f, notes);
+    if (!is_versioned_ || only_asks(call.f)) return call;
+    if (call.f != "put" && call.f != "write") {
+      reject(*operation.first, "the operation " + in_words(call.f),
+             "only gets and puts in a log with versions; otherwise give the field of the version the role ignore");
     }
-    // Integers are nanoseconds, as in our own format. Fractions are seconds, unless that would overflow.
-    const bool are_integers = std::ranges::all_of(times, [](long double one) { return one == std::floor(one); });
-    const long double scale = are_integers ? 1 : std::min(1e9L, never_ends / std::ranges::max(times));
-    auto time = times.begin();
-    for (Event& event : events) {
-      if (event.process != nemesis_process)
-        event.time = std::chrono::nanoseconds(static_cast<std::int64_t>(*time++ * scale));
-    }
-  }
-
-  // As in Porcupine's events, whose Kind is false for a call and true for a return.
-  static bool has_boolean_type(const LogRow& row) { return row.value(Role::type).get_if<bool>() != nullptr; }
-
-  static bool is_nemesis(const LogRow& row) { return plain_word(row.text(Role::client)) == "nemesis"; }
-
-  // A record with a start and an end is neither a call nor a return, so its type is the operation or the outcome.
-  void reassign_types() {
-    const bool has_op = fields_.has(Role::op);
-    for (LogColumn* column : fields_.columns()) {
-      if (column->meaning.role != Role::type) continue;
-      const bool has_outcomes =
-          std::ranges::any_of(column->values, [](const auto& one) { return outcome_word(one.first).has_value(); });
-      column->meaning = has_outcomes ? meaning_of_role(Role::outcome)
-                        : has_op     ? NameMeaning()
-                                     : meaning_of_role(Role::op);
-      column->is_read = column->meaning.role.has_value();
-    }
-  }
-
-  static std::optional<EventType> known_type(const LogRow& row) {
-    const std::string word = plain_word(row.text(Role::type));
-    if (word == "true" || word == "false") return word == "true" ? EventType::ok : EventType::invoke;
-    return type_meant_by(word);
-  }
-
-  EventType type_of(const LogRow& row) const {
-    if (const auto type = known_type(row)) return *type;
-    const std::string word = row.text(Role::type);
-    constexpr std::string_view types =
-        "invoke for an invocation; ok, fail (no effect) or info (indeterminate, as after a timeout) for a completion";
-    if (word.empty()) reject(row, "no type", types);
-    const FieldMapping example{
-        .role = Role::type, .path = row.find(Role::type)->column->path, .meanings = {{word, "info"}}};
-    reject(row, fmt::format("the type {}", in_words(in_lower_case(word))),
-           fmt::format("{}; declare any other type, for example with {}", types, field_flag(example)));
-  }
-
-  std::string client_name(const LogRow& row) const {
-    return files_name_clients_ ? files_[row.file].name : row.text(Role::client);
-  }
-
-  std::string client_of(const LogRow& row) const {
-    std::string client = client_name(row);
-    if (client.empty() && has_calls_ && !has_boolean_type(row)) reject(row, "no client", "a client in every record");
-    return client;
-  }
-
-  std::string function_of(const LogRow& row) const {
-    const std::string word = row.text(Role::op);
-    if (word.empty() && is_transaction(row.value(Role::value))) return "txn";
-    if (word.empty()) reject(row, "no operation", "an op field with the name of the operation, such as read or write");
-    if (!std::ranges::all_of(word, is_digit)) return function_meant_by(word);
-    const FieldMapping example{.role = Role::op,
-                               .path = row.find(Role::op)->column->path,
-                               .meanings = {{"0", "get"}, {"1", "put"}, {"2", "append"}}};
-    reject(row, fmt::format("the number {} as the operation", word),
-           fmt::format(
-               "a name; declare what each number means, for the key-value model of Porcupine and MIT 6.5840 with {}",
-               field_flag(example)));
-  }
-
-  Value argument_of(const LogRow& row, const std::string& f) const {
-    Value value = row.value(Role::value);
-    const LogCell *expected = row.find(Role::expected), *replacement = row.find(Role::replacement);
-    if (f == "cas" && expected != nullptr)
-      return List{*expected->value, replacement == nullptr ? value : *replacement->value};
-    if (f == "cas" && replacement != nullptr) return List{value, *replacement->value};
-    if (f == "cas" && value.get_if<List>() == nullptr) {
-      reject(row, "a cas without its two values",
-             fmt::format("[expected, new], or --field expected=FIELD --field new=FIELD; the fields are {}",
-                         fields_.names()));
-    }
-    // The value of a read is its result or a placeholder, unless a structure selects what to read.
-    const bool selects = (value.get_if<List>() != nullptr || value.get_if<Map>() != nullptr) &&
-                         ((has_calls_ && !has_times_) || row.find(Role::result) != nullptr);
-    if ((only_asks(f) && !selects) || f == "delete") return Nil();
-    return value.is_nil() && replacement != nullptr ? *replacement->value : value;
-  }
-
-  Event call_of(const LogRow& row) const {
-    Event call{.f = function_of(row), .node = row.text(Role::node)};
-    if (std::string key = row.text(Role::key); !key.empty()) call.key = std::move(key);
-    call.value = argument_of(row, call.f);
-    if (is_versioned_ && is_put(call.f))
-      call.value = versioned_value(call.value, version_of(row, Side::input).value_or(0) + 1);
-    return call;
-  }
-
-  Event completion_of(Event call, const LogRow& row, EventType type, LogOutcomes& outcomes) const {
-    LogCompletion ended = outcomes.completion(row, call, type);
-    const bool returns = only_asks(call.f) || (call.value.is_nil() && call.f != "delete") || call.f == "txn";
-    if (ended.type == EventType::ok && returns) call.value = std::move(ended.result);
-    call.type = ended.type;
-    call.error = std::move(ended.error);
-    if (is_versioned_ && call.type == EventType::ok && only_asks(call.f)) {
-      call.value = versioned_value(call.value, version_of(row, Side::output).value_or(-1));
-    } else if (is_versioned_ && call.type == EventType::fail) {
-      if (ended.reported == ReportedOutcome::mismatch || is_wrong_version(call.error)) call.error = "mismatch";
-      if (ended.reported == ReportedOutcome::absent) call.error = "absent";
-    }
+    call.value = versioned_value(call.value, version_in(*operation.first, Side::input) + 1);
     return call;
   }
 
   long double time_of(const LogRow& row, Role role) const {
-    const Value value = row.value(role);
-    if (const std::optional<long double> time = moment_in(value)) return *time;
-    reject(row, value.is_nil() ? "no time" : fmt::format("the time {}", in_words(value)),
-           "a number, or a date such as 2026-03-01T10:00:00.123Z");
+    const LogCell* cell = row.find(role);
+    if (cell == nullptr || is_unset(*cell->value))
+      reject(row, "no time", "one in every record; a duration needs the role ignore");
+    const auto exact = std::ranges::find(row.record->fractions, cell->column->path, &Field::first);
+    if (const auto time = moment_in(exact == row.record->fractions.end() ? *cell->value : exact->second)) return *time;
+    reject(row, fmt::format("the time {} in the field {}", in_words(*cell->value), printable(cell->column->path)),
+           "a number such as 1700000000.25, or a date such as 2026-03-01T10:00:00.123Z");
   }
 
-  // nullopt: the operation never returned.
-  std::optional<long double> end_of(const LogRow& row, long double start) const {
-    if (row.value(Role::end).is_nil()) return std::nullopt;
-    const long double end = time_of(row, Role::end);
-    if (end >= never_ends || (end < start && (end == 0 || end == -1))) return std::nullopt;
+  bool has_end(const LogRow& row) const {
+    if (is_unset(row.value(Role::end))) return false;
+    const long double start = time_of(row, Role::start), end = time_of(row, Role::end);
+    if (end >= never_ends || (end < start && (end == 0 || end == -1))) return false;
     if (end < start) reject(row, "an end time before the start time", "both times to come from the same clock");
-    return end;
+    return true;
   }
 
-  History from_operations(LogOutcomes& outcomes, ClientProcesses& clients) const {
-    struct Moment {
-      long double time;
-      std::size_t row;
-      Event event;
-    };
-    std::vector<Moment> moments;
-    for (std::size_t i = 0; i < rows_.size(); ++i) {
-      const LogRow& row = *rows_[i];
-      if (is_nemesis(row)) continue;
-      const Event call = call_of(row);
-      const long double start = time_of(row, Role::start);
-      moments.push_back({start, i, call});
-      const std::optional<long double> end = end_of(row, start);
-      if (!end) continue;
-      Event completion = completion_of(call, row, EventType::ok, outcomes);
-      if (completion.type != EventType::info) moments.push_back({*end, i, std::move(completion)});
+  void read_events(const std::string& name, HistoryFile& file) {
+    files_name_clients_ = files_name_clients();
+    is_versioned_ = has(Role::version);
+    std::vector<LogOperation> operations = paired_records();
+    for (LogOperation& operation : operations) operation.call = call_of(operation, file.notes);
+    LogOutcomes outcomes(operations, question_);
+    bool has_reads = false, has_results = false;
+    for (LogOperation& operation : operations) {
+      if (operation.last == nullptr) continue;
+      Event& end = operation.completion.emplace(outcomes.completion(operation));
+      if (end.type != EventType::ok || !only_asks(end.f)) continue;
+      has_reads = true;
+      has_results = has_results || !end.value.is_nil();
+      if (is_versioned_) end.value = versioned_value(end.value, version_in(*operation.last, Side::output));
     }
-    std::stable_sort(moments.begin(), moments.end(), [](const Moment& a, const Moment& b) {
-      return std::pair(a.time, a.event.type != EventType::invoke) <
-             std::pair(b.time, b.event.type != EventType::invoke);
+    // In a short history, even the field that holds the values may not vary.
+    if (has_reads && (!has_results || !has(Role::value))) leave_fields_without_role(/*only_if_they_vary=*/false);
+    if (question_.is_open()) {
+      understood_ = description_of_sample(question_, operations);
+      return;
+    }
+    if (const LogQuestion& later = outcomes.question_if_invalid(); later.is_open()) {
+      file.notes.question_if_invalid = fmt::format(
+          "{}: no verdict, because the history is invalid if the writes that reported `false` had no "
+          "effect, but they may have timed out.\n{}",
+          name, later.text(fields_, description_of_sample(later, operations)));
+    }
+    put_in_order(operations, file);
+    // These times have made the order. Unless they are Unix times in a known unit, a report would misstate them.
+    if (fields_.has_whole_operations() && file.events.front().time < std::chrono::years(30)) {
+      for (Event& event : file.events) event.time = {};
+    }
+    outcomes.unify_missing_keys(file);
+    if (is_versioned_) rewrite_versioned_puts(file);
+  }
+
+  std::string description_of_sample(const LogQuestion& question, const std::vector<LogOperation>& operations) const {
+    const auto found = std::ranges::find_if(operations, [&](const LogOperation& one) {
+      return one.first == question.sample() || one.last == question.sample();
     });
-    std::vector<Process> processes(rows_.size());
-    History events;
-    for (Moment& moment : moments) {
-      Process& process = processes[moment.row];
-      if (moment.event.type == EventType::invoke) {
-        process = clients.call(client_of(*rows_[moment.row]));
-      } else {
-        clients.end(process);
-      }
-      moment.event.process = process;
-      events.push_back(std::move(moment.event));
-    }
-    return events;
+    const Event& call = found->call;
+    const std::optional<Event>& end = found->completion;
+    return fmt::format("client {}: {}{}{} → {}{}", client_of(*found->first), call.f,
+                       call.value.is_nil() ? "" : " " + in_words(call.value),
+                       call.key ? " on key " + in_words(*call.key) : "", name_of(end ? end->type : EventType::info),
+                       end && only_asks(call.f) ? ", " + in_words(end->value) : "");
   }
 
-  // Empty unless the records are known to be paired by their ids; elsewhere an id often numbers the records.
-  static std::string pairing_id(const LogRow& row) {
-    const LogCell* id = row.find(Role::id);
-    return id != nullptr && (id->column->mapping != nullptr || has_boolean_type(row)) ? name_of(*id->value) : "";
-  }
-
-  History from_events(LogOutcomes& outcomes, ClientProcesses& clients) const {
-    struct Call {
-      Event event;
-      std::size_t line;
+  void put_in_order(std::vector<LogOperation>& operations, HistoryFile& file) const {
+    const bool is_whole = fields_.has_whole_operations();
+    const LogColumn* time = fields_.find(Role::time);
+    const bool is_timed = is_whole || (time != nullptr && time->set_cells > 0);
+    std::vector<long double> times;
+    std::vector<std::int64_t> places;  // among the records
+    const auto add = [&](Event& event, const LogRow& row, Role role) {
+      const bool is_optional = event.type == EventType::info && is_unset(row.value(role)) && !times.empty();
+      if (is_timed) times.push_back(is_optional ? times.back() : time_of(row, role));
+      places.push_back(row.record - records_.all.data());
+      event.index = static_cast<std::uint64_t>(places.back());
+      file.events.push_back(std::move(event));
     };
-    std::map<std::pair<std::string, std::string>, Call> open;  // by client and id
-    History events;
-    for (const LogRow* row : rows_) {
-      if (is_nemesis(*row)) {
-        events.push_back({.process = nemesis_process,
-                          .type = EventType::info,
-                          .f = row->text(Role::op),
-                          .value = row->value(Role::value)});
-        if (events.back().f.empty()) events.back().f = "nil";
-        continue;
-      }
-      const EventType type = type_of(*row);
-      const std::pair name(client_of(*row), pairing_id(*row));
-      auto found = open.find(name);
-      if (type == EventType::invoke && found != open.end()) {
-        reject(*row,
-               fmt::format("an invocation by client {} while its operation from line {} is still pending",
-                           printable(name.first), found->second.line),
-               "one operation at a time per client, each with a completion (info if there was no response); if a field "
-               "pairs invocations with completions, pass --field id=FIELD");
-      }
-      if (type == EventType::invoke || !has_calls_) {
-        found = open.emplace(name, Call{call_of(*row), row->line}).first;
-        found->second.event.process = clients.call(name.first);
-      }
-      if (found == open.end()) {
-        reject(*row, fmt::format("a completion for client {}, which has no pending operation", printable(name.first)),
-               "an invocation before each completion");
-      }
-      if (type == EventType::invoke) {
-        events.push_back(found->second.event);
-        continue;
-      }
-      events.push_back(completion_of(std::move(found->second.event), *row, type, outcomes));
-      if (events.back().type != EventType::info && !name.first.empty()) clients.end(events.back().process);
-      open.erase(found);
+    file.events.reserve(2 * operations.size());
+    std::map<std::string, Process> clients;
+    for (auto& [first, last, type, call, completion] : operations) {
+      call.process = clients.try_emplace(client_of(*first), std::ssize(clients)).first->second;
+      if (completion) completion->process = call.process;
+      if (fields_.has_invocations()) add(call, *first, is_whole ? Role::start : Role::time);
+      if (completion) add(*completion, *last, is_whole ? Role::end : Role::time);
     }
-    return events;
+    for (const LogRow& row : fields_.nemesis_rows()) {
+      Event fault{.process = nemesis_process,
+                  .type = EventType::info,
+                  .f = row.text(Role::op),
+                  .value = row.value(Role::value)};
+      if (!fault.f.empty()) add(fault, row, is_whole ? Role::start : Role::time);
+    }
+    for (const auto& [client, process] : clients) file.notes.clients[process] = client;
+    if (!times.empty()) set_times(file.events, times);
+    if (time != nullptr) file.notes.time_field = time->path;
+    const bool by_time = is_timed && (is_whole || files_.size() > 1 || time->mapping != nullptr);
+    if (by_time ? order_by_time(file) : order_events(file, places)) return;
+    throw FormatError(
+        fmt::format("{}: found a completion that is earlier than its invocation; expected times from "
+                    "one clock in the field {}",
+                    files_.front().name, printable(file.notes.time_field)));
   }
 
-  const std::vector<NamedText> files_;
-  const std::string& file_name_;
-  const Records records_;
-  LogFields fields_;
-  std::vector<const LogRow*> rows_;  // those about operations
-  bool has_times_ = false, has_calls_ = false, is_versioned_ = false, files_name_clients_ = false;
-  std::size_t anonymous_records_ = 0;
-  std::string_view missing_;  // a necessary role that no field has
+  const std::vector<NamedText>& files_;
+  const Records& records_;
+  const LogFields fields_;
+  LogQuestion question_;
+  std::string understood_;  // the operation of the question's sample
+  bool is_versioned_ = false, files_name_clients_ = false;
 };
-
-const std::vector<FieldMapping> no_mappings;
 
 }  // namespace
 
-HistoryFile read_mapped_history(const std::vector<NamedText>& files, const std::string& file_name,
-                                const std::vector<FieldMapping>& mappings, ReadMemory memory) {
-  LogReader reader(files, file_name, mappings, memory);
-  if (!reader.has_records()) {
-    throw FormatError(
-        fmt::format("{}: found no records with named fields; --field is for JSON, EDN and tables", file_name));
+std::optional<HistoryFile> read_foreign_history(const std::vector<NamedText>& files, const std::string& name,
+                                                const std::vector<FieldMapping>& mappings, ReadMemory memory) {
+  Records records;
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    if (files[i].text.find("\"PartialLinearizations\"") != std::string_view::npos) {
+      throw FormatError(
+          fmt::format("{}: found Porcupine's visualization, which describes operations only as text; expected the "
+                      "operations themselves: save the []porcupine.Operation with json.Marshal",
+                      files[i].name));
+    }
+    const std::size_t first = records.all.size();
+    if (!add_records(files[i], mappings, memory, records)) {
+      if (files.size() == 1 && mappings.empty()) return std::nullopt;
+      throw FormatError(fmt::format(
+          "{}: found no records with named fields; expected JSON, EDN or a table with a header, in each file that is "
+          "merged or read with --field",
+          files[i].name));
+    }
+    for (std::size_t k = first; k < records.all.size(); ++k) records.all[k].file = i;
   }
-  const std::vector<LogColumn*> columns = reader.fields().columns();
+  LogReader reader(files, records, mappings);
+  const std::deque<LogColumn>& columns = reader.fields().columns();
   for (const FieldMapping& mapping : mappings) {
-    if (std::ranges::find(columns, &mapping, &LogColumn::mapping) != columns.end()) continue;
+    if (columns.empty() || std::ranges::count(columns, &mapping, &LogColumn::mapping) > 0) continue;
     const bool is_repeated = std::ranges::count(mappings, mapping.path, &FieldMapping::path) > 1;
-    throw FormatError(fmt::format("{}: {}: {}; the fields are {}", file_name, field_flag(mapping),
+    std::string paths;
+    for (std::size_t i = 0; i < std::min<std::size_t>(columns.size(), 20); ++i) paths += ' ' + columns[i].path;
+    throw FormatError(fmt::format("{}: {}: {}; the fields are{}", name, field_flag(mapping),
                                   is_repeated ? "a field can have only one role" : "no record has this field",
-                                  reader.fields().names()));
+                                  printable(paths)));
   }
-  if (reader.is_usable()) return reader.read();
-  throw FormatError(fmt::format("{}: a required field was not recognized; {}", file_name, reader.how_to_map()));
-}
-
-HistoryFile read_foreign_history(std::string_view text, const std::string& file_name, const FormatError& rejection,
-                                 ReadMemory memory) {
-  LogReader reader({{file_name, text}}, file_name, no_mappings, memory);
-  if (reader.is_usable()) return reader.read();
-  if (text.find("\"PartialLinearizations\"") != text.npos) {
-    throw FormatError(
-        fmt::format("{}: found Porcupine's visualization, which describes operations only as text; expected the "
-                    "operations themselves: save the []porcupine.Operation with json.Marshal",
-                    file_name));
-  }
-  if (!reader.has_records()) throw rejection;
-  throw FormatError(
-      fmt::format("{}; if this is a log with other field names, {}", rejection.what(), reader.how_to_map()));
-}
-
-std::optional<HistoryFile> try_foreign_history(std::string_view text, const std::string& file_name,
-                                               bool only_with_times, ReadMemory memory) {
-  std::optional<LogReader> reader;
-  try {
-    reader.emplace(std::vector<NamedText>{{file_name, text}}, file_name, no_mappings, memory);
-  } catch (const FormatError&) {
-    if (only_with_times) return std::nullopt;  // such as a Jepsen log, whose tabs make it look like a ragged table
-    throw;
-  }
-  if (!reader->is_usable() || (only_with_times && !reader->has_times())) return std::nullopt;
-  return reader->read();
+  return reader.read(name);
 }
 
 }  // namespace ordeal::checker

@@ -8,7 +8,8 @@
 #include <vector>
 
 #include "checker/formats/byte_source.h"
-#include "checker/formats/derived/continued_processes.h"
+#include "checker/formats/derived/event_order.h"
+#include "checker/formats/held_history.h"
 #include "checker/formats/history_stream.h"
 
 namespace ordeal::checker {
@@ -73,9 +74,9 @@ TEST(ForeignHistories, HaveOtherWordsForTheSame) {
       {"the same in EDN",
        "{:process 0 :type :invoke :f :write :value 3 :k :x} {:process 0 :type :ok :f :write :value 3 :k :x}",
        "0 invoke write x=3; 0 ok write x=3"},
-      {"the usual name of the key takes precedence",
-       "{:process 0 :type :invoke :f :read :key :x :object 1} {:process 0 :type :ok :f :read :object 1 :key :x}",
-       "0 invoke read x=nil; 0 ok read x=nil"},
+      {"Jepsen's key takes precedence",
+       "{:process 0 :type :invoke :f :read :key :x :k 1} {:process 0 :type :ok :f :read :k 1 :key :x :value 3}",
+       "0 invoke read x=nil; 0 ok read x=3"},
       {"a key both in a field and in Jepsen's tuple",
        "{:process 0 :type :invoke :f :read :k 7 :value [7 nil]} {:process 0 :type :ok :f :read :k 7 :value [7 3]}",
        "0 invoke read 7=nil; 0 ok read 7=3"},
@@ -94,16 +95,16 @@ TEST(ForeignHistories, HaveOtherWordsForTheSame) {
       {"a change that was refused without a reason",
        R"({"client":0,"type":"call","f":"write","value":3}
 {"client":0,"type":"return","ok":false})",
-       "0 invoke write 3; 0 info write 3"},
+       "0 invoke write 3; 0 fail write 3"},
       {"keywords of EDN", "{:client-id 7 :event :call :op :write :value 3}{:client-id 7 :event :return}",
        "7 invoke write 3; 7 ok write 3"},
-      {"what may be both",
-       R"({"process":0,"type":"invoke","f":"write","value":3}
-{"process":0,"type":"error","f":"write","value":3})",
-       "h:2:1: found the type \"error\"; expected invoke for an invocation; ok, fail (no effect) or info "
-       "(indeterminate, as after a timeout) for a completion; declare any other type, for example with --field "
-       "type=type:error=info"},
   });
+}
+
+TEST(ForeignHistories, NeedAMeaningForATypeThatMayBeAFailureOrATimeout) {
+  const std::string question = read_foreign_text(R"({"process":0,"type":"invoke","f":"write","value":3}
+{"process":0,"type":"error","f":"write","value":3})");
+  EXPECT_NE(question.find("--field type=type:error=MEANING"), std::string::npos) << question;
 }
 
 TEST(ForeignHistories, HaveARecordForEachOperation) {
@@ -129,11 +130,11 @@ TEST(ForeignHistories, HaveARecordForEachOperation) {
        R"({"client":0,"op":"write","value":3,"start":1,"end":null}
 {"client":0,"op":"write","value":4,"start":2,"end":3,"error":"timeout"}
 {"client":0,"op":"read","value":3,"start":4,"end":5})",
-       "0 invoke write 3; 1 invoke write 4; 2 invoke read nil; 2 ok read 3"},
+       "0 invoke write 3; 1 invoke write 4; 1 info write 4; 2 invoke read nil; 2 ok read 3"},
       {"the operation as type, and whether it succeeded",
        R"({"client":0,"type":"write","value":3,"start":1,"end":2,"ok":false}
 {"client":1,"type":"read","value":false,"start":3,"end":4,"ok":true})",
-       "0 invoke write 3; 1 invoke read nil; 1 ok read false"},
+       "0 invoke write 3; 0 fail write 3; 1 invoke read nil; 1 ok read false"},
       {"an end before the begin", R"({"client":0,"op":"read","value":3,"start":4,"end":3})",
        "h:1:1: found an end time before the start time; expected both times to come from the same clock"},
   });
@@ -166,7 +167,7 @@ TEST(ForeignHistories, StandInAllKindsOfFiles) {
        "2026-03-01 10:00:00,100 INFO test: " + call + "\n2026-03-01 10:00:00,200 INFO test: " + answer + "\n", write},
       {"as Python prints it",
        "{'process': 0, 'type': 'invoke', 'f': 'write', 'value': (1, 2, None)}\n"
-       "{'process': 0, 'type': 'ok', 'f': 'write', 'value': \"it's\"}\n",
+       "{'process': 0, 'type': 'ok', 'f': 'write', 'node': \"it's\"}\n",
        "0 invoke write [1, 2, nil]; 0 ok write [1, 2, nil]"},
       {"joined by Windows, with a mark in the middle", call + "\r\n\xef\xbb\xbf" + answer + "\r\n", write},
   });
@@ -183,15 +184,21 @@ TEST(ForeignHistories, AreRefusedIfTheirLastLineIsWrongAndNotCut) {
   EXPECT_EQ(read_foreign_text(call + "\n" + R"({"process":0,"type":"o)" + "\n"), "0 invoke read nil");
 }
 
-TEST(ContinuedProcesses, GetNewNumbersAfterAnOperationOfUnknownFate) {
-  const std::string text =
-      "0\t:invoke\t:write\t3\n0\t:info\t:write\t3\n5\t:invoke\t:read\tnil\n0\t:invoke\t:read\tnil\n0\t:ok\t:read\t3\n";
-  TextBytes bytes(text);
-  const auto history = open_history(bytes, "h");
-  EXPECT_EQ(foreign_events(*with_new_processes_after_info(*history)),
+TEST(EventOrder, GivesAClientANewNumberAfterAnIndeterminateOperation) {
+  HistoryFile file = read_history(
+      "0\t:invoke\t:write\t3\n0\t:info\t:write\t3\n5\t:invoke\t:read\tnil\n0\t:invoke\t:read\tnil\n0\t:ok\t:read\t3\n",
+      "h");
+  ASSERT_TRUE(order_events(file, {0, 1, 2, 3, 4}));
+  EXPECT_EQ(file.notes.clients.at(6), "0");
+  EXPECT_EQ(foreign_events(*held(file)),
             "0 invoke write 3; 0 info write 3; 5 invoke read nil; 6 invoke read nil; 6 ok read 3");
-  TextBytes usual("0\t:invoke\t:write\t3\n0\t:ok\t:write\t3\n0\t:invoke\t:read\tnil\n");
-  EXPECT_EQ(with_new_processes_after_info(*open_history(usual, "h")), nullptr);
+}
+
+TEST(EventOrder, LetsOperationsOverlapAtEqualRanksAndRejectsOneThatEndsBeforeItBegins) {
+  HistoryFile file = read_history("0 :invoke :write 3\n0 :ok :write 3\n0 :invoke :read nil\n0 :ok :read 3\n", "h");
+  EXPECT_FALSE(order_events(file, {1, 2, 4, 3}));
+  ASSERT_TRUE(order_events(file, {1, 2, 2, 3}));
+  EXPECT_EQ(foreign_events(*held(file)), "0 invoke write 3; 1 invoke read nil; 0 ok write 3; 1 ok read 3");
 }
 
 }  // namespace

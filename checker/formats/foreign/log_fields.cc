@@ -1,198 +1,203 @@
 #include "checker/formats/foreign/log_fields.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
-#include <set>
+#include <unordered_set>
 
-#include "checker/formats/jepsen/edn_forms.h"
-#include "checker/formats/text/cursor.h"
+#include "checker/formats/event_fields.h"
 
 namespace ordeal::checker {
-namespace {
 
-constexpr std::size_t most_counted_values = 12, longest_counted_value = 100;
-
-const Value* field_of_role(const Map& fields, Side side, Role role) {
-  const auto found =
-      std::ranges::find_if(fields, [&](const Field& one) { return meaning_of_name(one.first, side).role == role; });
-  return found == fields.end() ? nullptr : &found->second;
-}
-
-bool stores_a_map(const Record& record) {
-  const auto is_map = [](const Field& one) {
-    return one.second.get_if<Map>() != nullptr && plain_word(one.first) == "value";
-  };
-  const auto value = std::ranges::find_if(record.fields, is_map);
-  return value != record.fields.end() && field_of_role(record.fields, Side::top, Role::op) != nullptr &&
-         field_of_role(*value->second.get_if<Map>(), Side::input, Role::expected) == nullptr;
-}
-
-void count_value(LogColumn& column, const Value& value) {
-  if (!is_zero_value(value)) ++column.set_values;
-  if (value.is_nil() || value.get_if<List>() != nullptr || value.get_if<Map>() != nullptr) return;
-  const std::string text = name_of(value).substr(0, longest_counted_value);
-  if (column.values.size() < most_counted_values || column.values.contains(text)) ++column.values[text];
-}
-
-}  // namespace
-
-const std::string* LogColumn::mapped(const Value& value) const {
+const std::string* LogColumn::declared(const Value& value, bool exactly) const {
   if (mapping == nullptr || mapping->meanings.empty()) return nullptr;
-  for (const std::string& wanted : {name_of(value), std::string("*")}) {
-    for (const auto& [text, meant] : mapping->meanings) {
-      if (text == wanted && (text != "*" || !value.is_nil())) return &meant;
-    }
-  }
-  return nullptr;
+  return mapping->meaning_of(value.is_nil() ? "" : unquoted(value), exactly);
 }
 
-FieldMapping LogColumn::example_for_outcome() const {
-  FieldMapping example{.role = Role::outcome, .path = path};
-  const auto usual = std::ranges::max_element(values, {}, [](const auto& one) { return one.second; });
-  const bool has_ok = std::ranges::any_of(values, [](const auto& one) {
-    return outcome_in(meaning_of_role(Role::outcome), one.first) == ReportedOutcome::ok;
-  });
-  for (const auto& [text, count] : values) {
-    const std::optional<ReportedOutcome> known = outcome_in(meaning_of_role(Role::outcome), text);
-    const char* meant = known == ReportedOutcome::absent                                              ? "absent"
-                        : known == ReportedOutcome::mismatch                                          ? "mismatch"
-                        : known == ReportedOutcome::fail                                              ? "fail"
-                        : known == ReportedOutcome::ok || (!known && !has_ok && text == usual->first) ? "ok"
-                                                                                                      : "info";
-    example.meanings.emplace_back(text, meant);
-  }
-  return example;
+std::string LogColumn::word_for(const Value& value) const {
+  const std::string* meant = declared(value);
+  return meant == nullptr ? unquoted(value) : *meant;
 }
 
 const LogCell* LogRow::find(Role role) const {
-  const LogCell* best = nullptr;
+  const LogCell* found = nullptr;
   for (const LogCell& cell : cells) {
-    const NameMeaning& meaning = cell.column->meaning;
-    if (meaning.role == role && (best == nullptr || meaning.rank < best->column->meaning.rank)) best = &cell;
+    if (cell.column->meaning.role == role && (found == nullptr || is_unset(*found->value))) found = &cell;
   }
-  if (best != nullptr) best->column->is_read = true;
-  return best;
+  return found;
 }
 
-Value LogRow::value(Role role) const {
+const Value& LogRow::value(Role role) const {
+  static const Value nil;
   const LogCell* cell = find(role);
-  return cell == nullptr ? Value() : *cell->value;
+  return cell == nullptr ? nil : *cell->value;
 }
 
 std::string LogRow::text(Role role) const {
   const LogCell* cell = find(role);
-  if (cell == nullptr || cell->value->is_nil()) return "";
-  const std::string* meant = cell->column->mapped(*cell->value);
-  return meant == nullptr ? name_of(*cell->value) : *meant;
+  return cell == nullptr || cell->value->is_nil() ? "" : cell->column->word_for(*cell->value);
 }
 
 LogFields::LogFields(const std::vector<Record>& records, const std::vector<FieldMapping>& mappings)
-    : mappings_(mappings), stores_maps_(std::ranges::any_of(records, stores_a_map)) {
-  for (const Record& record : records)
-    flatten(record.fields, "", Side::top, rows_.emplace_back(LogRow{record.line, record.file}));
-  restore_omitted_flags();
-}
-
-// Go's omitempty drops `false`. So a success flag that is never false is false where an operation of the same name
-// lacks it.
-void LogFields::restore_omitted_flags() {
-  static const Value omitted(false);
-  for (LogColumn* flag : columns()) {
-    const ReportedOutcome if_false = flag->meaning.if_false;
-    const bool is_swap = if_false == ReportedOutcome::not_swapped;
-    if (!flag->meaning.is_flag || (!is_swap && if_false != ReportedOutcome::negative)) continue;
-    if (flag->values.size() != 1 || !flag->values.contains("true")) continue;
-    const auto has_flag = [&](const LogRow& row) { return std::ranges::count(row.cells, flag, &LogCell::column) > 0; };
-    std::set<std::string> operations;
-    for (const LogRow& row : rows_) {
-      // A completion need not name its operation. A swap flag is safe there, because it applies only to a cas.
-      if (has_flag(row) && (is_swap || !row.text(Role::op).empty())) operations.insert(row.text(Role::op));
-    }
-    for (LogRow& row : rows_) {
-      if (has_flag(row) || !operations.contains(row.text(Role::op))) continue;
-      row.cells.push_back({.column = flag, .value = &omitted});
-      count_value(*flag, omitted);
-    }
+    : mappings_(mappings) {
+  rows_.reserve(records.size());
+  for (const Record& record : records) {
+    LogRow row{&record};
+    row.cells.reserve(rows_.empty() ? 0 : rows_.back().cells.size());
+    flatten(record.fields, "", Side::top, row);
+    rows_.push_back(std::move(row));
   }
+  keep_operations();
+  settle_roles();
+  drop_contested_roles();
 }
 
-// nullopt: the field is one value.
-std::optional<Side> LogFields::side_of_nested(const Field& field, const Map& record) const {
+const LogColumn* LogFields::find(Role role) const {
+  const auto found =
+      std::ranges::find_if(columns_, [&](const LogColumn& one) { return one.meaning.role == role && one.cells > 0; });
+  return found == columns_.end() ? nullptr : &*found;
+}
+
+bool LogFields::varies(const LogColumn& column) const {
+  return column.examples.size() > 1 || (column.set_cells > 0 && column.set_cells < rows_.size());
+}
+
+const NameMeaning& LogFields::meaning(const std::string& name, Side side) {
+  const auto [found, is_new] = meanings_[static_cast<std::size_t>(side)].try_emplace(name);
+  if (is_new) found->second = meaning_of_name(name, side);
+  return found->second;
+}
+
+// nullopt: the map is one value.
+std::optional<Side> LogFields::side_of_nested(const Field& field, const Map& record) {
   const Map& inner = *field.second.get_if<Map>();
-  const std::optional<Side> side = side_within(field.first);
-  const auto has = [&](Side in, Role role) { return field_of_role(inner, in, role) != nullptr; };
-  if (plain_word(field.first) == "value") {
-    // Porcupine's events: Value is the request if Kind is false, and the response if Kind is true.
-    const Value* kind = field_of_role(record, Side::top, Role::type);
-    if (kind != nullptr && kind->get_if<bool>() != nullptr) return *kind == Value(true) ? Side::output : Side::input;
-    const bool names_op = field_of_role(record, Side::top, Role::op) == nullptr && has(Side::input, Role::op);
-    return names_op || has(Side::input, Role::expected) ? std::optional(Side::input) : std::nullopt;
-  }
-  if (!side || stores_maps_) return std::nullopt;
-  const bool is_known =
-      std::ranges::any_of(inner, [&](const Field& one) { return meaning_of_name(one.first, *side).role.has_value(); });
-  // If the operation is named within the request, the response is a structure too, whatever its fields are called.
-  const bool is_structure = field_of_role(record, Side::top, Role::op) == nullptr;
-  return is_known || is_structure ? side : std::nullopt;
+  const auto find = [&](const Map& fields, Side side, Role role) {
+    const auto found = std::ranges::find(fields, role, [&](const Field& one) { return meaning(one.first, side).role; });
+    return found == fields.end() ? nullptr : &found->second;
+  };
+  if (const std::optional<Side> side = side_within(field.first)) return side;
+  const auto has_role = [&](const Field& one) { return meaning(one.first, Side::top).role.has_value(); };
+  if (!has_role(field)) return std::ranges::all_of(inner, has_role) ? std::optional(Side::top) : std::nullopt;
+  if (meaning(field.first, Side::top).role != Role::value) return std::nullopt;
+  // Porcupine's events: Value is the request if Kind is false, and the response if Kind is true.
+  if (const Value* kind = find(record, Side::top, Role::type); kind != nullptr && kind->get_if<bool>() != nullptr)
+    return *kind == Value(true) ? Side::output : Side::input;
+  const bool is_request = std::ranges::any_of(std::array{Role::op, Role::key, Role::expected},
+                                              [&](Role role) { return find(inner, Side::input, role) != nullptr; });
+  return is_request ? std::optional(Side::input) : std::nullopt;
 }
 
 void LogFields::flatten(const Map& fields, const std::string& prefix, Side side, LogRow& row) {
   for (const Field& field : fields) {
     const std::string path = prefix + field.first;
     const Map* inner = field.second.get_if<Map>();
-    if (inner != nullptr && std::ranges::find(mappings_, path, &FieldMapping::path) == mappings_.end()) {
-      const std::optional<Side> usual = prefix.empty() ? side_of_nested(field, fields) : std::nullopt;
-      if (usual) {
-        flatten(*inner, path + '.', *usual, row);
-        continue;
-      }
-      if (std::ranges::any_of(mappings_, [&](const FieldMapping& one) { return one.path.starts_with(path + '.'); })) {
-        flatten(*inner, path + '.', side_within(field.first).value_or(side), row);
-        continue;
-      }
+    std::optional<Side> within;
+    if (inner != nullptr && std::ranges::count(mappings_, path, &FieldMapping::path) == 0) {
+      const auto is_inside = [&](const FieldMapping& one) { return one.path.starts_with(path + '.'); };
+      if (prefix.empty()) within = side_of_nested(field, fields);
+      if (!within && std::ranges::any_of(mappings_, is_inside)) within = side_within(field.first).value_or(side);
     }
-    LogColumn& of = column(path, field.first, side);
-    count_value(of, field.second);
-    row.cells.push_back({.column = &of, .value = &field.second});
+    if (within) {
+      flatten(*inner, path + '.', *within, row);
+    } else {
+      row.cells.push_back({.column = &column(path, field.first, side), .value = &field.second});
+    }
   }
 }
 
 LogColumn& LogFields::column(const std::string& path, const std::string& name, Side side) {
-  const auto [found, is_new] = columns_.try_emplace({path, side});
-  LogColumn& column = found->second;
-  if (!is_new) return column;
-  column = {.path = path, .name = name, .side = side, .meaning = meaning_of_name(name, side)};
-  std::optional<Role>& role = column.meaning.role;
+  LogColumn*& column = by_path_[static_cast<std::size_t>(side)][path];
+  if (column != nullptr) return *column;
+  column = &columns_.emplace_back(LogColumn{.path = path, .side = side, .meaning = meaning(name, side)});
+  std::optional<Role>& role = column->meaning.role;
   if (const auto mapping = std::ranges::find(mappings_, path, &FieldMapping::path); mapping != mappings_.end()) {
-    column.mapping = &*mapping;
-    if (role != mapping->role) column.meaning = meaning_of_role(mapping->role);
-  } else if (role && *role < Role::outcome &&
-             std::ranges::find(mappings_, *role, &FieldMapping::role) != mappings_.end()) {
-    role.reset();
+    column->mapping = &*mapping;
+    const bool keeps_its_words = role == mapping->role || (role == Role::error && mapping->role == Role::outcome);
+    if (!keeps_its_words) column->meaning = meaning_of_role(mapping->role);
   }
-  column.is_read = role && *role >= Role::outcome;
-  return column;
+  return *column;
 }
 
-std::vector<LogColumn*> LogFields::columns() {
-  std::vector<LogColumn*> all;
-  for (auto& [name, column] : columns_) all.push_back(&column);
-  return all;
-}
-
-bool LogFields::has(Role role) const {
-  return std::ranges::any_of(columns_, [&](const auto& one) { return one.second.meaning.role == role; });
-}
-
-std::string LogFields::names() const {
-  constexpr std::size_t most = 20;
-  std::set<std::string> paths;
-  for (const auto& [name, column] : columns_) {
-    if (paths.size() < most) paths.insert(printable(column.path.substr(0, longest_counted_value)));
+void LogFields::keep_operations() {
+  constexpr std::size_t most_examples = 8;
+  const auto exists = [&](Role role) {
+    return std::ranges::any_of(columns_, [&](const LogColumn& one) { return one.meaning.role == role; });
+  };
+  const bool has_clients = exists(Role::client), has_ops = exists(Role::op);
+  std::erase_if(rows_, [&](const LogRow& row) {
+    const auto has = [&](Role role) { return !is_unset(row.value(role)); };
+    if (plain_word(row.text(Role::client)) == "nemesis") {
+      nemesis_rows_.push_back(row);
+      return true;
+    }
+    if (has(Role::client) || has(Role::op) || is_transaction(row.value(Role::value))) return false;
+    if (has_clients ? row.value(Role::type).get_if<bool>() != nullptr : !has_ops || has(Role::type)) return false;
+    const bool has_data = has(Role::key) || has(Role::value) || has(Role::result);
+    anonymous_records_ += has_data || type_meant_by(row.text(Role::type)) == EventType::fail ? 1 : 0;
+    return true;
+  });
+  for (const LogRow& row : rows_) {
+    for (const auto [column, value] : row.cells) {
+      ++column->cells;
+      if (is_unset(*value)) continue;
+      ++column->set_cells;
+      const auto is_same = [value = value](const Value* example) { return *example == *value; };
+      if (column->examples.size() < most_examples && std::ranges::none_of(column->examples, is_same))
+        column->examples.push_back(value);
+    }
   }
-  return fmt::format("{}{}", fmt::join(paths, ", "), paths.size() == most ? ", ..." : "");
+}
+
+// Some names mean different things in different logs, which the other fields and the values tell apart.
+void LogFields::settle_roles() {
+  const auto has_type = [](const LogColumn& column, std::optional<EventType> wanted) {
+    return column.meaning.role == Role::type && std::ranges::any_of(column.examples, [&](const Value* value) {
+             const std::optional<EventType> type = type_meant_by(column.word_for(*value));
+             return wanted ? type == wanted : type.has_value();
+           });
+  };
+  const bool has_events = std::ranges::any_of(columns_, [&](const auto& c) { return has_type(c, EventType::invoke); });
+  has_whole_operations_ = !has_events && find(Role::start) != nullptr && find(Role::end) != nullptr;
+  has_invocations_ = has_events || has_whole_operations_;
+  const bool has_op = find(Role::op) != nullptr, has_time = has_whole_operations_ || find(Role::time) != nullptr;
+  const auto is_version = [&](const LogColumn& one) {  // only a log with the fields of MIT 6.5840 needs no --field
+    return one.meaning.role == Role::version &&
+           (one.mapping != nullptr || (one.side == Side::input && find(Role::error) != nullptr));
+  };
+  const bool has_versions = std::ranges::any_of(columns_, is_version);
+  for (LogColumn& column : columns_) {
+    std::optional<Role>& role = column.meaning.role;
+    if (has_type(column, std::nullopt) && has_whole_operations_) role = Role::outcome;
+    if ((role == Role::start || role == Role::end) && !has_whole_operations_) role.reset();
+    if (column.mapping != nullptr) continue;
+    if (role == Role::type && !has_type(column, std::nullopt) && !has_op) role = Role::op;
+    if (role == Role::type && (has_whole_operations_ || (has_events && !has_type(column, std::nullopt)))) role.reset();
+    if (role == Role::version && !has_versions) role.reset();
+    if (role && role < Role::time && role != Role::id && std::ranges::count(mappings_, role, &FieldMapping::role) > 0)
+      role.reset();
+    if (column.path == logger_time) role = has_time ? Role::ignore : Role::time;
+  }
+}
+
+void LogFields::drop_contested_roles() {
+  std::unordered_set<LogColumn*> contested;
+  std::unordered_set<Value, ValueHash> ids;
+  for (const LogRow& row : rows_) {
+    for (const auto [column, value] : row.cells) {
+      const std::optional<Role> role = column->meaning.role;
+      if (!role || role > Role::time || is_unset(*value)) continue;
+      if (role == Role::id) {  // an `id` that repeats may as well be a key or a client
+        const bool begins = has_whole_operations_ || type_meant_by(row.text(Role::type)) == EventType::invoke;
+        if (plain_word(column->path) == "id" && (begins || !has_invocations_) && !ids.insert(*value).second)
+          contested.insert(column);
+      } else if (const LogCell* first = row.find(*role); first->value != value && *first->value != *value) {
+        contested.insert({first->column, column});
+      }
+    }
+  }
+  const auto is_declared = [](const LogColumn* one) { return one->mapping != nullptr; };
+  for (LogColumn* column : contested) {
+    if (!is_declared(column) || std::ranges::count(mappings_, column->mapping->role, &FieldMapping::role) > 1)
+      column->meaning.role.reset();
+  }
 }
 
 }  // namespace ordeal::checker

@@ -1,12 +1,7 @@
-// Decides how each operation in another program's log ended, and accounts for every field that may report it.
-// Pure; one thread.
+// Decides how each operation in another program's log ended, and what it returned. Pure; one thread.
 //
-// A value whose meaning is uncertain is never dropped silently:
-//   an unknown value of an outcome field    reading stops with the mapping to use
-//   an unknown error, or a bare `false`     the operation is indeterminate, with a warning
-//   an unread field that looks like an      reading stops if the field is in the response or also holds "ok";
-//   outcome                                 otherwise HistoryNotes::unread_outcome blocks an invalid verdict
-//   an unread argument, condition or result an omission blocks a valid verdict
+// An outcome may stand in fields of its own, or in the result: one field often holds the value for reads and a status
+// for everything else. A word whose meaning is uncertain is left to the user (log_question.h).
 
 #pragma once
 
@@ -14,49 +9,49 @@
 #include <set>
 #include <string>
 #include <unordered_set>
+#include <vector>
 
-#include "checker/formats/foreign/log_fields.h"
-#include "checker/formats/history_reader.h"
+#include "checker/formats/foreign/log_question.h"
 
 namespace ordeal::checker {
 
-struct LogCompletion {
-  EventType type = EventType::ok;
-  Value result = {};
-  std::string error = {};
-  ReportedOutcome reported = ReportedOutcome::ok;
+struct LogOperation {
+  const LogRow* first = nullptr;   // the record of the invocation, or else of the completion
+  const LogRow* last = nullptr;    // the record of the completion, which may be the same; nullptr: it never returned
+  EventType type = EventType::ok;  // what the type field of `last` reports
+  Event call = {};
+  std::optional<Event> completion = {};
 };
 
 class LogOutcomes {
  public:
-  // Gives the role outcome to a `result` field that holds a status. All arguments must outlive this object.
-  LogOutcomes(LogFields& fields, const std::string& file_name, const std::vector<NamedText>& files);
+  // `question` gets the words that are left, and must outlive this object.
+  LogOutcomes(const std::vector<LogOperation>& operations, LogQuestion& question);
 
-  // `type` is what the record's own type reports, or ok if it has none. Throws FormatError.
-  LogCompletion completion(const LogRow& row, const Event& call, EventType type);
+  Event completion(const LogOperation& operation);
 
-  // Call this last. Adds warnings and notes, and gives missing keys one representation. Throws FormatError.
-  void finish(HistoryFile& file);
+  // Gives missing keys one representation. Call this last.
+  void unify_missing_keys(HistoryFile& file) const;
+
+  // A write that reported only `false` is read as failed, although it may have timed out. That reading allows the
+  // least, so these words need a meaning only if the history is invalid.
+  const LogQuestion& question_if_invalid() const { return question_if_invalid_; }
 
  private:
   struct Report {
     ReportedOutcome outcome = ReportedOutcome::ok;
-    const LogCell* cell = nullptr;
+    LogCell cell = {};
   };
 
-  void find_status_in_results(const LogRow& row);
-  Report strongest_report(const LogRow& row, const std::string& f);
-  void unify_missing_keys(History& events) const;
-  void account_for_unread_fields(HistoryFile& file);
+  Report strongest_report(const LogOperation& operation, std::vector<LogCell>& unknown) const;
+  std::optional<ReportedOutcome> status_in(const LogCell& result, const LogOperation& operation) const;
 
-  LogFields& fields_;
-  const std::string& file_name_;
-  const std::vector<NamedText>& files_;
+  LogQuestion& question_;
+  LogQuestion question_if_invalid_;
   std::unordered_set<Value, ValueHash> written_;
-  std::map<std::string, const LogColumn*> bare_false_, unknown_errors_;  // by path
-  const LogColumn* false_beside_value_ = nullptr;  // a read was reported as false although it returned a value
-  bool has_ok_read_ = false, has_read_value_ = false, has_missing_key_ = false;
-  std::size_t completions_ = 0, unchecked_results_ = 0;
+  std::map<std::string, std::set<LogColumn*>> reports_success_;  // by operation: the fields that say so explicitly
+  std::set<const LogColumn*> holds_status_;                      // results in which some write has a word
+  bool has_missing_key_ = false;
 };
 
 }  // namespace ordeal::checker

@@ -1,7 +1,7 @@
-// The usual meanings of field names and values in other programs' logs. Pure; any thread.
+// The field names and words that need no --field in another program's log. Pure; any thread.
 //
-// Case and punctuation never matter: clientId is client_id, and NOT_FOUND is not-found. A word that is not listed here
-// needs a mapping (field_mapping.h).
+// Case and punctuation never matter: clientId is client_id, and NOT_FOUND is not-found. These lists need not grow,
+// because anything else leads to a question (log_question.h).
 
 #pragma once
 
@@ -32,40 +32,32 @@ enum class ReportedOutcome : std::uint8_t {
 
 struct NameMeaning {
   std::optional<Role> role = {};
-  std::size_t rank = 0;  // among fields of the same role, the lowest rank is used
   bool is_flag = false;  // 1 and 0 mean true and false
   ReportedOutcome if_true = ReportedOutcome::ok, if_false = ReportedOutcome::negative;
 };
 
-NameMeaning meaning_of_name(std::string_view name, Side side);
+NameMeaning meaning_of_name(std::string_view name, Side side = Side::top);
 NameMeaning meaning_of_role(Role role);
-// The side of the fields within a map of this name; nullopt: such a map is a value.
+// The side of the fields within a map of this name; nullopt: the name is not that of a request or response.
 std::optional<Side> side_within(std::string_view name);
 
 // For a field of the role outcome, error or found. nullopt: the value is unknown.
 std::optional<ReportedOutcome> outcome_in(const NameMeaning& field, const Value& value);
 // The same for a string that may also be data, such as a result.
 std::optional<ReportedOutcome> outcome_word(const Value& value);
-bool applies_to(ReportedOutcome outcome, std::string_view f);
-bool is_wrong_version(std::string_view error);  // "ErrVersion"
-// nil, false, 0, or an empty string, list or map: what Go writes for a field that was not set.
-bool is_zero_value(const Value& value);
+// "call" is invoke, "timeout" is info. nullopt for a word that may mean several, such as "error".
+std::optional<EventType> type_meant_by(std::string_view word);
+std::string function_meant_by(std::string_view word);  // "Set" is write
+bool only_asks(std::string_view f);                    // it takes no argument and returns a value, as a read does
 
-// The role of an extra field if ignoring the field would misread the event; otherwise nullopt.
-std::optional<Role> role_that_changes(const Event& event, std::string_view name, const Value& value);
+bool is_unset(const Value& value);       // nil or ""
+bool is_zero_value(const Value& value);  // also false, 0, [] or {}: what Go writes for a field that was not set
 
 std::string plain_word(std::string_view word);                        // lower-case letters and digits only
 bool is_among(std::string_view word, std::string_view spaced_words);  // " a b c "
 
-// "Set" is write. Words that may mean several functions stay as they are, and checker/pipeline/guess.h asks about them.
-std::string function_meant_by(std::string_view word);
-// Whether the function takes no argument and returns a value, as a read does.
-bool only_asks(std::string_view f);
-
-// "call" is invoke, "timeout" is info. nullopt for a word that may mean several, such as "error".
-std::optional<EventType> type_meant_by(std::string_view word);
-
-// A number, or a date and time, as seconds. Only differences matter, so numbers may count anything.
+// A number in any unit, also in quotes, or a date and time as seconds. A long double has 19 digits, which is enough for
+// the nanoseconds since 1970.
 std::optional<long double> moment_in(const Value& value);
 
 }  // namespace ordeal::checker

@@ -3,133 +3,57 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/spirit/home/x3.hpp>
 #include <optional>
 #include <utility>
 
 #include "checker/formats/foreign/record_words.h"
 #include "checker/formats/jepsen/edn_forms.h"
 #include "checker/formats/json/json_value.h"
-#include "checker/formats/text/cursor.h"
+#include "checker/formats/text/characters.h"
 #include "checker/formats/text/cut_text.h"
 #include "checker/formats/text/text_format.h"
 
 namespace ordeal::checker {
 namespace {
 
-constexpr std::string_view white_space = " \t\r\n";
-
-bool holds_maps(const Value& value) {
-  const List* list = value.get_if<List>();
-  return list != nullptr && !list->empty() &&
-         std::all_of(list->begin(), list->end(), [](const Value& one) { return one.get_if<Map>() != nullptr; });
+// Whether the map describes an operation, rather than the test or a fault.
+bool is_operation(const Map* map) {
+  const auto has = [&](Role role) {
+    return std::ranges::any_of(*map, [&](const Field& one) { return meaning_of_name(one.first).role == role; });
+  };
+  return map != nullptr && (has(Role::client) || (has(Role::op) && (has(Role::key) || has(Role::value))));
 }
 
-bool is_event_record(const Map& map) {
-  return std::ranges::any_of(map, [](const Field& one) {
-    const NameMeaning meaning = meaning_of_name(one.first, Side::top);
-    return meaning.role == Role::client || (meaning.role == Role::op && one.second.get_if<std::string>() != nullptr);
-  });
+// A double keeps only 15 digits for certain.
+bool is_long_fraction(std::string_view text) {
+  return text.size() > 16 && text.find('.') != text.npos && text.find_first_not_of("0123456789.eE+-") == text.npos;
 }
 
-// The records in a value: itself, or those of a list, which may stand in a field.
-void add(const Value& value, std::size_t line, Records& out) {
-  if (const List* list = value.get_if<List>()) {
-    for (const Value& one : *list) add(one, line, out);
-  } else if (const Map* map = value.get_if<Map>()) {
-    auto inner = std::find_if(map->begin(), map->end(), [](const Field& one) { return holds_maps(one.second); });
-    if (inner == map->end() || is_event_record(*map)) return out.all.push_back({*map, line});
-    add(inner->second, line, out);
-    // A further list may hold more operations, or the same operations in another order.
-    const auto names_object = [](const Field& one) {
-      const std::optional<Role> role = meaning_of_name(one.first, Side::top).role;
-      return role == Role::key || role == Role::value || role == Role::result;
-    };
-    while (++inner != map->end()) {
-      if (!holds_maps(inner->second)) continue;
-      for (const Value& one : *inner->second.get_if<List>()) {
-        const Map& fields = *one.get_if<Map>();
-        if (is_event_record(fields) && std::ranges::any_of(fields, names_object)) ++out.unread;
-      }
-    }
-  }
-}
-
-// Whether text outside of any object is part of a record, as after interleaved writes.
-bool has_quoted_field(std::string_view text) {
-  return text.find('}') != text.npos && (text.find("\":") != text.npos || text.find("':") != text.npos);
-}
-
-using Parser = Value (*)(Cursor&);
-
-Value parse_tagged_edn(Cursor& cursor) {
-  skip_edn(cursor);
-  skip_edn_tags(cursor);
-  return parse_edn(cursor);
-}
-
-// JSON or EDN from begin to end. nullopt: something else stands in the text, too.
-std::optional<Records> read_document(std::string_view text, const std::string& file_name, const char* format,
-                                     Parser parse, ReadMemory memory) {
-  Records out{.all = {}, .format = format};
-  Cursor cursor(text, file_name, 0, memory);
-  cursor.expect_document();
-  std::size_t line = 1, counted = 0;
-  try {
-    while (true) {
-      cursor.take_while([](char c) { return c == ',' || white_space.find(c) != white_space.npos; });
-      if (cursor.at_end()) return out;
-      line += static_cast<std::size_t>(std::count(text.begin() + static_cast<std::ptrdiff_t>(counted),
-                                                  text.begin() + static_cast<std::ptrdiff_t>(cursor.at()), '\n'));
-      counted = cursor.at();
-      if (std::string_view("{[(#;").find(cursor.peek()) == std::string_view::npos) return std::nullopt;
-      add(parse(cursor), line, out);
-    }
-  } catch (const FormatError&) {
-    return std::nullopt;
-  }
-}
-
-// Without blank ones at the end.
-std::vector<std::string_view> lines_of(std::string_view text) {
-  std::vector<std::string_view> lines;
-  const char newline = text.find('\n') == text.npos ? '\r' : '\n';
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(newline), text.size());
-    std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    if (line.ends_with('\r')) line.remove_suffix(1);
-    if (line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
-    lines.push_back(line);
-  }
-  while (!lines.empty() && lines.back().find_first_not_of(white_space) == std::string_view::npos) lines.pop_back();
-  return lines;
-}
-
-bool is_blank_line(std::string_view line) {
-  return line.find_first_not_of(white_space) == line.npos;
-}
-
-// {'a': (1, None)} as {"a": [1, null]}.
-std::string json_of_python(std::string_view line) {
+// {'a': (1, None)} as {"a": [1, null]}. The text between the dictionaries stays as it is.
+std::string json_of_python(std::string_view text) {
   std::string out;
   char quote = '\0';
-  for (std::size_t i = 0; i < line.size(); ++i) {
-    const char c = line[i];
+  for (std::size_t i = 0, depth = 0; i < text.size(); ++i) {
+    const char c = text[i];
     const auto replace = [&](std::string_view word, std::string_view by) {
-      if (!line.substr(i).starts_with(word)) return false;
+      if (!text.substr(i).starts_with(word)) return false;
       out += by;
       i += word.size() - 1;
       return true;
     };
     if (quote != '\0') {
-      if (c == '\\' && i + 1 < line.size()) {
-        out += line[++i] == '\'' ? std::string("'") : std::string{c, line[i]};
+      if (c == '\\' && i + 1 < text.size()) {
+        out += text[++i] == '\'' ? std::string("'") : std::string{c, text[i]};
       } else if (c == quote) {
         out += '"';
         quote = '\0';
       } else {
         out += c == '"' ? std::string("\\\"") : std::string{c};
       }
+    } else if (c == '{' || c == '}' || depth == 0) {
+      out += c;
+      depth = c == '{' ? depth + 1 : std::max<std::size_t>(depth, 1) - 1;
     } else if (c == '\'' || c == '"') {
       out += '"';
       quote = c;
@@ -141,170 +65,207 @@ std::string json_of_python(std::string_view line) {
   return out;
 }
 
-// One object in each line, behind whatever else stands there. Nothing, if an object cannot be read, unless it is the
-// last one.
-Records read_lines(const std::vector<std::string_view>& lines, const std::string& file_name, ReadMemory memory) {
-  Records out{.all = {}, .format = "JSON"};
-  for (std::size_t i = 0; i < lines.size(); ++i) {
-    const std::size_t begin = lines[i].find('{');
-    const bool is_pythons = begin != std::string_view::npos && lines[i].substr(begin).starts_with("{'");
-    if (has_quoted_field(lines[i].substr(0, begin))) ++out.unread;
-    if (begin == std::string_view::npos) {
-      out.passed_over += is_blank_line(lines[i]) ? 0 : 1;
-      continue;
-    }
-    if (is_pythons) out.format = "Python";
-    const std::string object =
-        is_pythons ? json_of_python(lines[i].substr(begin)) : std::string(lines[i].substr(begin));
-    Cursor cursor(object, file_name, i, memory);
-    try {
-      add(parse_json(cursor), i + 1, out);
-      if (has_quoted_field(std::string_view(object).substr(cursor.at()))) ++out.unread;
-    } catch (const FormatError&) {
-      if (i + 1 < lines.size() || !is_cut_json(object)) return {};
-      ++out.passed_over;
-    }
-  }
-  return out.all.empty() ? Records() : out;
+// The character that begins the first name of the map at `at`: a quote, or the colon of EDN.
+char name_start(std::string_view text, std::size_t at) {
+  const std::size_t name = text.find_first_not_of(" \t\r\n", at + 1);
+  return name == text.npos ? '\0' : text[name];
 }
 
-// The cells of a line, without their quotes. A quote in a cell is written twice.
-std::vector<std::string> cells_of(std::string_view line, char separator) {
-  std::vector<std::string> cells(1);
-  bool quoted = false;
-  for (std::size_t i = 0; i < line.size(); ++i) {
-    if (line[i] == '"' && quoted && i + 1 < line.size() && line[i + 1] == '"') {
-      cells.back() += line[++i];
-    } else if (line[i] == '"') {
-      quoted = !quoted;
-    } else if (line[i] == separator && !quoted) {
-      cells.emplace_back();
-    } else {
-      cells.back() += line[i];
+// Reads every map of a text, whatever stands between the maps.
+class MapReader {
+ public:
+  // `quote` is the name_start() of the maps.
+  MapReader(const NamedText& file, char quote, ReadMemory memory, Records& out)
+      : file_(file), quote_(quote), cursor_(file.text, file.name, 0, memory), out_(out) {
+    cursor_.expect_document();
+  }
+
+  void read_until(std::size_t end) {
+    while (cursor_.at() < end) {
+      const std::size_t begin = cursor_.at();
+      const std::string_view prefix = cursor_.take_while([&](char c) {
+        const bool opens = c == '{' && name_start(file_.text, cursor_.at()) == quote_;
+        const bool is_comment = c == ';' && quote_ == ':';
+        return !opens && !is_comment && c != '\n' && cursor_.at() < end;
+      });
+      // Interleaved writes leave the end of a record outside of any map.
+      if (prefix.find('}') != prefix.npos && prefix.find(std::string{quote_, ':'}) != prefix.npos) ++out_.damaged;
+      if (cursor_.peek() == '{') {
+        read_map(prefix);
+        continue;
+      }
+      const bool is_whole_line = begin == 0 || file_.text[begin - 1] == '\n';
+      if (is_whole_line && prefix.find_first_not_of(" \t\r,[]()") != prefix.npos) ++out_.ignored;
+      if (cursor_.peek() == ';') cursor_.take_while([](char c) { return c != '\n' && c != '\r'; });
+      cursor_.take_if('\n');
     }
   }
-  for (std::string& cell : cells) {
-    cell.erase(0, std::min(cell.find_first_not_of(white_space), cell.size()));
-    cell.erase(cell.find_last_not_of(white_space) + 1);
+
+ private:
+  struct Span {
+    std::size_t begin, end;
+  };
+
+  void read_map(std::string_view prefix) {
+    const std::size_t begin = cursor_.at();
+    const std::string_view passed = file_.text.substr(counted_, begin - counted_);
+    line_ += static_cast<std::size_t>(std::ranges::count(passed, '\n'));
+    counted_ = begin;
+    Record record{.line = line_};
+    std::vector<Span> lists;
+    try {
+      record.fields = parse_map("", record, lists);
+    } catch (const FormatError&) {
+      const std::string_view rest = file_.text.substr(begin);
+      const bool is_last = rest.find_first_not_of("\r\n", rest.find('\n')) == rest.npos || cursor_.at_end();
+      if (!is_last || out_.all.empty() || !(quote_ == ':' ? is_cut_edn(rest) : is_cut_json(rest))) throw;
+      ++out_.ignored;  // its writer was killed
+      return cursor_.jump(file_.text.size());
+    }
+    if (!lists.empty() && !is_operation(&record.fields)) return read_list(lists);
+    prefix.remove_prefix(prefix.starts_with('[') ? 1 : 0);
+    prefix = prefix.substr(0, prefix.find_first_not_of("0123456789-/:.,+TZ "));
+    const Value date(std::string(prefix.substr(0, prefix.find_last_of("0123456789Z") + 1)));
+    if (prefix.find(':') != prefix.npos && moment_in(date)) record.fields.emplace_back(logger_time, date);
+    out_.all.push_back(std::move(record));
   }
+
+  // A second list may hold other operations, the same ones in another order, or those of another key.
+  void read_list(const std::vector<Span>& lists) {
+    if (std::exchange(has_list_, true) || lists.size() > 1)
+      cursor_.fail_at(lists.back().begin, "a second list of operations", "all operations of a file in one list");
+    const std::size_t end = cursor_.at();
+    cursor_.jump(lists.front().begin);
+    read_until(lists.front().end);
+    cursor_.jump(end);
+  }
+
+  // Adds the places of the fields that hold lists of operations to `lists`.
+  Map parse_map(const std::string& parent, Record& record, std::vector<Span>& lists) {
+    const bool is_edn = quote_ == ':';
+    Map fields;
+    if (parent.empty() && !out_.all.empty()) fields.reserve(out_.all.back().fields.size());
+    (is_edn ? parse_edn_fields : parse_json_fields)(cursor_, [&](const std::string& name, std::size_t) {
+      if (is_edn) skip_edn(cursor_);
+      const std::size_t begin = cursor_.at();
+      Value value = cursor_.peek() == '{' && parent.empty() ? Value(parse_map(name + '.', record, lists))
+                                                            : (is_edn ? parse_edn : parse_json)(cursor_);
+      const std::string_view text = cursor_.text().substr(begin, cursor_.at() - begin);
+      if (is_long_fraction(text)) record.fractions.emplace_back(parent + name, std::string(text));
+      const List* list = value.get_if<List>();
+      if (list != nullptr && std::ranges::any_of(*list, is_operation, &Value::get_if<Map>))
+        lists.push_back({begin, cursor_.at()});
+      fields.emplace_back(name, std::move(value));
+    });
+    return fields;
+  }
+
+  const NamedText& file_;
+  const char quote_;
+  Cursor cursor_;
+  Records& out_;
+  std::size_t line_ = 1, counted_ = 0;  // the line at the offset `counted_`
+  bool has_list_ = false;
+};
+
+// Removes the next row from `text`, and returns its cells without the empty ones at the end, which spreadsheets add.
+std::vector<std::string> take_row(std::string_view& text, char separator, std::size_t columns) {
+  namespace x3 = boost::spirit::x3;
+  const auto padding = *(x3::lit(' ') | byte_order_mark.data());
+  const auto end = x3::lit(separator) | x3::eol | x3::eoi;
+  const auto quoted = x3::rule<struct Quoted, std::string>() =
+      '"' >> *(~x3::char_('"') | ('"' >> x3::char_('"'))) >> '"' >> padding >> &end;
+  const auto plain = x3::rule<struct Plain, std::string>() = *(x3::char_ - end);
+  std::vector<std::string> cells;
+  const char* at = text.data();
+  do {
+    x3::parse(at, text.end(), padding);
+    std::string cell;
+    if (!x3::parse(at, text.end(), quoted, cell)) x3::parse(at, text.end(), plain, cell.erase());
+    cells.push_back(std::move(cell.erase(cell.find_last_not_of(' ') + 1)));
+  } while (x3::parse(at, text.end(), x3::lit(separator)));
+  x3::parse(at, text.end(), x3::eol);
+  text = {at, text.end()};
+  while (cells.size() > columns && cells.back().empty()) cells.pop_back();
   return cells;
 }
 
-// Spreadsheets also save the empty columns behind a table.
-void drop_empty_end(std::vector<std::string>& cells, std::size_t wanted) {
-  while (cells.size() > wanted && cells.back().empty()) cells.pop_back();
-}
-
-// 3, [1, 2] and true as JSON has them, nothing as nil, and anything else as a text.
-Value cell_value(const std::string& cell, const std::string& file_name, std::size_t line, ReadMemory memory) {
-  for (const std::string_view nothing : {"", "null", "nil", "None", "NULL", "NaN", "\\N"}) {
-    if (cell == nothing) return Nil();
-  }
-  try {
-    Cursor cursor(cell, file_name, line - 1, memory);
-    Value value = parse_json(cursor);
-    if (cursor.at_end()) return value;
-  } catch (const FormatError&) {
+// 3, [1, 2] and true are what they are in JSON, an empty cell is nil, and anything else is a string.
+Value cell_value(const std::string& cell, Cursor cursor) {
+  if (cell.empty() || is_among(cell, " null nil None NULL NaN \\N ")) return Nil();
+  if (cell.front() == '[' || cell.front() == '{' || cell == "true" || cell == "false" ||
+      cell.find_first_not_of("0123456789+-.eE") == cell.npos) {
+    try {
+      if (Value value = parse_json(cursor); cursor.at_end()) return value;
+    } catch (const FormatError&) {  // NOLINT(bugprone-empty-catch): the cell is a string, such as 007
+    }
   }
   return cell;
 }
 
-// A line of names: several different ones, none of which is a number.
-bool names_columns(std::vector<std::string> cells) {
-  drop_empty_end(cells, 0);
-  return cells.size() > 2 && std::all_of(cells.begin(), cells.end(), [&](const std::string& cell) {
-           const bool is_name = !cell.empty() && cell.find_first_not_of("0123456789.-:") != cell.npos;
-           return is_name && std::count(cells.begin(), cells.end(), cell) == 1;
-         });
-}
-
-// For a line with an odd number of quotes. A quote within a plain cell, as in 3.5" disk, opens nothing.
-bool ends_in_quoted_cell(std::string_view line) {
-  std::size_t quote = line.rfind('"');
-  while (quote > 1 && line[quote - 1] == '"') quote = line.rfind('"', quote - 2);
-  return quote == 0 || std::string_view(",;\t|").find(line[quote - 1]) != std::string_view::npos;
-}
-
-// Joins the lines of each row that has a line break in a quoted cell. Empty lines in their place keep the numbering.
-std::vector<std::string_view> rows_of(std::vector<std::string_view> lines) {
-  const auto has_odd_quotes = [](std::string_view line) { return std::ranges::count(line, '"') % 2 == 1; };
-  for (auto first = lines.begin(); (first = std::find_if(first, lines.end(), has_odd_quotes)) != lines.end(); ++first) {
-    if (!ends_in_quoted_cell(*first)) continue;
-    const auto last = std::find_if(first + 1, lines.end(), has_odd_quotes);
-    if (last == lines.end()) break;
-    *first = {first->data(), last->data() + last->size()};
-    std::fill(first + 1, last + 1, std::string_view());
-  }
-  while (!lines.empty() && lines.back().empty()) lines.pop_back();
-  return lines;
-}
-
-// `may_be_cut`: the last line has no end.
-Records read_table(const std::vector<std::string_view>& lines, const std::string& file_name, bool may_be_cut,
-                   ReadMemory memory) {
-  const auto first = std::find_if_not(lines.begin(), lines.end(), is_blank_line);
-  if (first == lines.end() || first->find('{') != first->npos) return {};
-  char separator = '\0';
-  std::ptrdiff_t most = 1;
-  for (const char one : {',', ';', '\t', '|'}) {
-    const auto count = std::ssize(cells_of(lines.back(), one)) - 1;
-    if (count > most) separator = one, most = count;
-  }
-  if (separator == '\0') return {};
-  // A title or Excel's "sep=;" may stand above the names.
-  constexpr std::ptrdiff_t most_above = 10;
-  const auto names_end = first + std::min(most_above, lines.end() - first);
-  const auto names_at =
-      std::find_if(first, names_end, [&](std::string_view line) { return names_columns(cells_of(line, separator)); });
-  if (names_at == names_end) {
-    throw FormatError(
-        fmt::format("{}:1:1: found a table without a header; expected the column names in the first line, such as "
-                    "process{}type{}f{}value",
-                    file_name, separator, separator, separator));
-  }
-  std::vector<std::string> names = cells_of(*names_at, separator);
-  drop_empty_end(names, 0);
-  Records out{.all = {}, .format = "a table", .columns = names};
-  for (auto line = names_at + 1; line != lines.end(); ++line) {
-    if (is_blank_line(*line)) continue;
-    std::vector<std::string> cells = cells_of(*line, separator);
-    drop_empty_end(cells, names.size());
-    Record record{.fields = {}, .line = static_cast<std::size_t>(line - lines.begin()) + 1};
-    if (std::all_of(cells.begin(), cells.end(), [](const std::string& cell) { return cell.empty(); })) continue;
-    if (cells.size() < names.size() && line + 1 == lines.end() && may_be_cut) {
-      ++out.passed_over;  // its writer was killed
-      break;
+void read_rows(const NamedText& file, std::string_view text, char separator, const std::vector<std::string>& names,
+               ReadMemory memory, Records& out) {
+  out.format = "a table";
+  const char newline = file.text.find('\n') == file.text.npos ? '\r' : '\n';
+  const char* counted = file.text.data();
+  for (std::size_t line = 1; !text.empty();) {
+    line += static_cast<std::size_t>(std::count(std::exchange(counted, text.data()), text.data(), newline));
+    const std::vector<std::string> cells = take_row(text, separator, names.size());
+    if (std::ranges::all_of(cells, &std::string::empty) || cells == names) continue;  // joined files repeat the header
+    if (cells.size() < names.size() && text.empty() && !is_space(file.text.back())) {
+      ++out.ignored;  // its writer was killed
+      return;
     }
     if (cells.size() != names.size()) {
       throw FormatError(fmt::format(
           "{}:{}:1: found {} cells; expected {}, one for each column; quote any cell that contains the separator",
-          file_name, record.line, cells.size(), names.size()));
+          file.name, line, cells.size(), names.size()));
     }
-    for (std::size_t i = 0; i < cells.size(); ++i)
-      record.fields.emplace_back(names[i], cell_value(cells[i], file_name, record.line, memory));
-    out.all.push_back(std::move(record));
+    Record& record = out.all.emplace_back(Record{.line = line});
+    record.fields.reserve(names.size());
+    for (std::size_t i = 0; i < cells.size(); ++i) {
+      Value value = cell_value(cells[i], Cursor(cells[i], file.name, line - 1, memory));
+      if (is_long_fraction(cells[i])) record.fractions.emplace_back(names[i], cells[i]);
+      record.fields.emplace_back(names[i].empty() ? fmt::format("column{}", i + 1) : names[i], std::move(value));
+    }
   }
-  return out;
+}
+
+// The header is the first line with three or more names, of which one has a role. A title may stand above it.
+bool read_table(const NamedText& file, const std::vector<FieldMapping>& mappings, ReadMemory memory, Records& out) {
+  const auto has_role = [&](const std::string& cell) {
+    return meaning_of_name(cell).role || std::ranges::count(mappings, cell, &FieldMapping::path) > 0;
+  };
+  const auto is_data = [](const std::string& cell) { return !cell.empty() && (is_digit(cell[0]) || cell[0] == ':'); };
+  const std::string_view head = file.text.substr(0, judged_bytes);
+  for (std::string_view above = head.substr(0, head.find('{')); !above.empty(); take_row(above, '\0', 0)) {
+    for (const char separator : {',', ';', '\t'}) {
+      std::string_view rows(above.data(), file.text.end());
+      const std::vector<std::string> names = take_row(rows, separator, 0);
+      if (rows.data() > above.end() || names.size() < 3) continue;
+      if (std::ranges::none_of(names, has_role) || std::ranges::any_of(names, is_data)) continue;
+      read_rows(file, rows, separator, names, memory, out);
+      return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace
 
-Records records_in(std::string_view text, const std::string& file_name, ReadMemory memory) {
-  if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
-  const std::string_view head = text.substr(0, judged_bytes);
-  const bool is_text = std::none_of(
-      head.begin(), head.end(), [](char c) { return c >= 0 && c < 0x20 && white_space.find(c) == white_space.npos; });
-  if (!is_text || text.substr(std::min(text.find_first_not_of(white_space), text.size())).starts_with('<')) return {};
-  const bool is_pythons = text.find("{'") != text.npos;
-  if (!is_pythons) {
-    if (auto all = read_document(text, file_name, "JSON", parse_json, memory)) return std::move(*all);
-    if (auto all = read_document(text, file_name, "EDN", parse_tagged_edn, memory)) return std::move(*all);
+bool add_records(NamedText file, const std::vector<FieldMapping>& mappings, ReadMemory memory, Records& records) {
+  if (file.text.starts_with(byte_order_mark)) file.text.remove_prefix(byte_order_mark.size());
+  if (read_table(file, mappings, memory, records)) return true;
+  for (std::size_t at = 0; (at = file.text.find('{', at)) != std::string_view::npos; ++at) {
+    const char quote = name_start(file.text, at);
+    if (quote != '"' && quote != '\'' && quote != ':') continue;
+    records.format = quote == '"' ? "JSON" : quote == ':' ? "EDN" : "Python";
+    const std::string json = quote == '\'' ? json_of_python(file.text) : "";
+    if (!json.empty()) file.text = json;
+    MapReader(file, quote == ':' ? ':' : '"', memory, records).read_until(file.text.size());
+    return true;
   }
-  const std::vector<std::string_view> lines = lines_of(text);
-  Records records = read_lines(lines, file_name, memory);
-  return records.format.empty()
-             ? read_table(rows_of(lines), file_name, !text.ends_with('\n') && !text.ends_with('\r'), memory)
-             : records;
+  return false;
 }
 
 }  // namespace ordeal::checker

@@ -134,15 +134,6 @@ std::string_view line_at(std::string_view text, std::size_t begin) {
 
 }  // namespace
 
-bool holds_jepsen_events(std::string_view text) {
-  for (std::size_t begin = 0; begin < text.size();) {
-    const std::string_view line = line_at(text, begin);
-    if (event_in(line)) return true;
-    begin += line.size() + 1;
-  }
-  return false;
-}
-
 HistoryFile read_jepsen_log(std::string_view original, const std::string& file_name, ReadMemory memory) {
   const std::string text = without_colours(original);
   HistoryFile file{.events = {}, .format = "Jepsen's text log", .nil_reads_say_nothing = true};
@@ -167,6 +158,12 @@ HistoryFile read_jepsen_log(std::string_view original, const std::string& file_n
     }
     cursor.take_while(is_in_line);
     if (!cursor.at_end()) cursor.take();
+  }
+  if (file.events.empty()) {
+    const std::string_view first = line_at(text, std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+    throw NeedsMapping(cursor.message_at(0, in_words(std::string(first)),
+                                         "a history: JSON, EDN, Jepsen's log, or a table with a header such as "
+                                         "process,type,f,value (declare other names with --field ROLE=NAME)"));
   }
   if (passed_over > 0) {
     file.warnings.push_back(fmt::format("{}: ignored lines that are not operations: {}", file_name, passed_over));

@@ -18,9 +18,7 @@
 
 namespace ordeal::checker {
 
+// Throws NeedsMapping if no line is an event.
 HistoryFile read_jepsen_log(std::string_view text, const std::string& file_name, ReadMemory memory);
-
-// Whether any line of the text is an event.
-bool holds_jepsen_events(std::string_view text);
 
 }  // namespace ordeal::checker

@@ -33,14 +33,13 @@ std::optional<std::string> for_each_json_object(Cursor& cursor, const std::funct
   return std::nullopt;
 }
 
-HistoryFile read_json_document(std::string_view text, const std::string& file_name, ReadMemory memory) {
+HistoryFile read_json_document(std::string_view text, const std::string& file_name, ReadMemory memory,
+                               const IgnoredFields& ignored) {
   Cursor cursor(text, file_name, 0, memory);
   HistoryFile file{.events = {}, .format = "JSON"};
-  UnreadFields unread;
   const auto next_index = [&] { return file.events.empty() ? 0 : file.events.back().index + 1; };
   const auto cut =
-      for_each_json_object(cursor, [&] { file.events.push_back(parse_json_event(cursor, next_index(), unread)); });
-  if (const auto warning = unread.warning(file_name)) file.warnings.push_back(*warning);
+      for_each_json_object(cursor, [&] { file.events.push_back(parse_json_event(cursor, next_index(), ignored)); });
   if (cut) {
     file.warnings.push_back(fmt::format("{}: the file is truncated (events read before the cut: {}): {}", file_name,
                                         file.events.size(), *cut));

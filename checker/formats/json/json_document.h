@@ -18,6 +18,7 @@ namespace ordeal::checker {
 // Calls `read()` at each object; it must parse it. Returns where the text was cut short, or nullopt if it is complete.
 std::optional<std::string> for_each_json_object(Cursor& cursor, const std::function<void()>& read);
 
-HistoryFile read_json_document(std::string_view text, const std::string& file_name, ReadMemory memory);
+HistoryFile read_json_document(std::string_view text, const std::string& file_name, ReadMemory memory,
+                               const IgnoredFields& ignored);
 
 }  // namespace ordeal::checker

@@ -4,7 +4,6 @@
 
 #include <iterator>
 
-#include "checker/formats/foreign/record_words.h"
 #include "checker/formats/jepsen/maelstrom_errors.h"
 #include "checker/formats/json/json_value.h"
 #include "checker/formats/text/cursor.h"
@@ -44,15 +43,15 @@ std::string write_json_line(const Event& event) {
   return out + '}';
 }
 
-Event parse_json_event(Cursor& cursor, std::uint64_t next_index, UnreadFields& unread) {
+Event parse_json_event(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored) {
   const std::size_t event_at = cursor.at();
   EventBuilder builder;
-  Map others;
+  std::optional<std::string> other;  // the name of a field that would be dropped
   parse_json_fields(cursor, [&](const std::string& name, std::size_t name_at) {
     const EventField field = event_field_named(name);
     if (field == EventField::none) {
       cursor.expect_document();  // as in {"test": "mine", "history": [...]}, which another reader handles
-      others.emplace_back(name, parse_json(cursor));
+      if (!parse_json(cursor).is_nil() && !is_irrelevant_field(name, ignored)) other = name;
       cursor.expect_document(false);
       return;
     }
@@ -60,28 +59,18 @@ Event parse_json_event(Cursor& cursor, std::uint64_t next_index, UnreadFields& u
     const std::size_t value_at = cursor.at();
     builder.set(field, parse_json(cursor), cursor, value_at);
   });
-  for (const auto& [name, value] : others) {
-    if (!builder.has(EventField::time) && meaning_of_name(name, Side::top).role == Role::time) {
-      builder.set(EventField::time, value, cursor, event_at);
-    } else {
-      unread.note(name);
-    }
-  }
+  if (builder.has(EventField::process) && builder.has(EventField::client)) other = "client";
+  if (builder.has(EventField::f) && builder.has(EventField::op)) other = "op";
   Event event = builder.finish(cursor, event_at, next_index);
-  for (const auto& [name, value] : others) {
-    const std::optional<Role> role = role_that_changes(event, name, value);
-    if (!role) continue;
-    cursor.fail_at(event_at, fmt::format("an event whose field \"{}\" is {}", printable(name), in_words(value)),
-                   fmt::format("only type, key and value to describe the operation; to read this field too, pass {}",
-                               field_flag({.role = *role, .path = name})));
-  }
+  if (other && event.process != nemesis_process)
+    throw NeedsMapping(cursor.message_at(event_at, "the field " + in_words(*other), "only the fields of an event"));
   // Only Maelstrom's [name, text] form: the plain errors of our own runs keep their meaning.
   if (event.error.starts_with('[')) interpret_maelstrom_error(event);
   return event;
 }
 
-Event parse_json_line(Cursor& cursor, std::uint64_t next_index, UnreadFields& unread) {
-  Event event = parse_json_event(cursor, next_index, unread);
+Event parse_json_line(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored) {
+  Event event = parse_json_event(cursor, next_index, ignored);
   skip_json_blanks(cursor);
   if (!cursor.at_end()) cursor.fail("the end of the line after the event's '}'");
   return event;
@@ -92,9 +81,8 @@ std::string cut_line_warning(const FormatError& error, std::size_t line, std::si
                      line, events);
 }
 
-HistoryFile read_json_lines(std::string_view text, const std::string& file_name, UnreadFields* unread) {
+HistoryFile read_json_lines(std::string_view text, const std::string& file_name, const IgnoredFields& ignored) {
   HistoryFile file{.events = {}, .format = "JSON Lines"};
-  UnreadFields ignored;
   for (std::size_t begin = 0; begin < text.size();) {
     const std::size_t newline = text.find('\n', begin);
     const bool complete = newline != std::string_view::npos;
@@ -107,7 +95,7 @@ HistoryFile read_json_lines(std::string_view text, const std::string& file_name,
     if (cursor.at_end()) continue;
     try {
       const std::uint64_t next_index = file.events.empty() ? 0 : file.events.back().index + 1;
-      file.events.push_back(parse_json_line(cursor, next_index, unread == nullptr ? ignored : *unread));
+      file.events.push_back(parse_json_line(cursor, next_index, ignored));
     } catch (const FormatError& error) {
       if (complete || !is_cut_json(text.substr(line_begin, end - line_begin))) throw;
       file.warnings.push_back(cut_line_warning(error, cursor.line(), file.events.size()));

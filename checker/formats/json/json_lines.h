@@ -3,7 +3,7 @@
 //
 //   {"index":12,"time":1250034100,"process":3,"type":"invoke","f":"write","key":"7","value":41,"node":"n2"}
 //
-// The reader accepts any order, ignores fields that it does not know, and numbers the events that lack an index.
+// The reader accepts any order, and numbers the events that lack an index. A further field throws NeedsMapping.
 
 #pragma once
 
@@ -21,15 +21,14 @@ namespace ordeal::checker {
 std::string write_json_line(const Event& event);
 
 // Parses the object at the cursor. `next_index` is for an event without an index. Throws FormatError.
-Event parse_json_event(Cursor& cursor, std::uint64_t next_index, UnreadFields& unread);
+Event parse_json_event(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored);
 
 // The same, but nothing may follow the object.
-Event parse_json_line(Cursor& cursor, std::uint64_t next_index, UnreadFields& unread);
+Event parse_json_line(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored);
 
 // The warning for a last line that was cut short and is left out.
 std::string cut_line_warning(const FormatError& error, std::size_t line, std::size_t events);
 
-// Names of ignored fields are added to `unread`, if it is given.
-HistoryFile read_json_lines(std::string_view text, const std::string& file_name, UnreadFields* unread = nullptr);
+HistoryFile read_json_lines(std::string_view text, const std::string& file_name, const IgnoredFields& ignored = {});
 
 }  // namespace ordeal::checker

@@ -18,8 +18,13 @@ constexpr std::size_t max_kept_bytes = std::size_t{4} << 20;
 
 }  // namespace
 
-JsonLinesStream::JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece, ReadMemory memory)
-    : file_name_(std::move(file_name)), memory_(memory), reader_(bytes, piece), batch_(largest_batch) {}
+JsonLinesStream::JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece, ReadMemory memory,
+                                 IgnoredFields ignored)
+    : file_name_(std::move(file_name)),
+      memory_(memory),
+      ignored_(std::move(ignored)),
+      reader_(bytes, piece),
+      batch_(largest_batch) {}
 
 const std::string& JsonLinesStream::format() const {
   static const std::string name = "JSON Lines";
@@ -69,13 +74,13 @@ std::string_view JsonLinesStream::next_line(bool& complete) {
 Event JsonLinesStream::parse_here(std::string_view line) {
   Cursor cursor(line, file_name_, lines_, memory_);
   cursor.take_while([](char c) { return c == ' ' || c == '\t' || c == '\r'; });
-  return parse_json_line(cursor, next_index_, unread_);
+  return parse_json_line(cursor, next_index_, ignored_);
 }
 
 std::optional<Event> JsonLinesStream::scan_in_full() {
   std::optional<Event> event(std::in_place);
   const char* const begin = reader_.available().data();
-  const char* const end = JsonScanner::scan_in_full(begin, *event);
+  const char* const end = scanner_.scan_in_full(begin, *event);
   if (end == nullptr) return std::nullopt;
   if (event->index == 0) event->index = next_index_;
   if (is_uncounted(events_)) counted_->observe(*event);
@@ -188,11 +193,7 @@ History JsonLinesStream::fetch(const std::function<bool(const CompactEvent&)>& w
 }
 
 std::vector<std::string> JsonLinesStream::warnings() const {
-  std::vector<std::string> out;
-  if (cut_) out.push_back(*cut_);
-  if (const auto warning = unread_.warning(file_name_)) out.push_back(*warning);
-  out.insert(out.end(), noted_.begin(), noted_.end());
-  return out;
+  return cut_ ? std::vector{*cut_} : std::vector<std::string>();
 }
 
 }  // namespace ordeal::checker

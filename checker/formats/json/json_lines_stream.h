@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include <map>
@@ -22,7 +21,7 @@ class JsonLinesStream final : public HistoryStream {
  public:
   // `bytes` must outlive the stream and stand at their start.
   JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece = PieceReader::default_size,
-                  ReadMemory memory = {});
+                  ReadMemory memory = {}, IgnoredFields ignored = {});
 
   const std::string& format() const override;
   std::span<const CompactEvent> next() override;
@@ -35,8 +34,6 @@ class JsonLinesStream final : public HistoryStream {
   const PlainTransaction* next_transaction(Vocabulary& vocabulary) override;
   History fetch(const std::function<bool(const CompactEvent&)>& wanted, std::uint64_t last) override;
   std::vector<std::string> warnings() const override;
-  // warnings() lists these after the stream's own
-  void warn(std::string warning) { noted_.push_back(std::move(warning)); }
   // From the first pass on, each event is counted when it is first read, so that statistics() needs no pass of its own.
   void count_while_reading() { counted_.emplace(); }
 
@@ -59,9 +56,10 @@ class JsonLinesStream final : public HistoryStream {
 
   std::string file_name_;
   ReadMemory memory_;
+  IgnoredFields ignored_;
   PieceReader reader_;
   Vocabulary vocabulary_;
-  JsonScanner scanner_{vocabulary_};
+  JsonScanner scanner_{vocabulary_, ignored_};
   JsonTransactions transactions_;
   PlainTransaction transaction_;
   std::vector<CompactEvent> batch_;
@@ -73,8 +71,6 @@ class JsonLinesStream final : public HistoryStream {
   std::optional<std::string> cut_;
   std::optional<HistoryStatistics> counted_;
   bool reached_end_ = false;
-  UnreadFields unread_;
-  std::vector<std::string> noted_;
 };
 
 }  // namespace ordeal::checker

@@ -69,9 +69,7 @@ Outcome in_pieces(const std::string& text, std::size_t piece) {
 
 Outcome whole(const std::string& text) {
   try {
-    UnreadFields unread;
-    HistoryFile file = read_json_lines(text, "h", &unread);
-    if (const auto warning = unread.warning("h")) file.warnings.push_back(*warning);
+    const HistoryFile file = read_json_lines(text, "h");
     return {reduced(file.events), file.warnings, ""};
   } catch (const FormatError& error) {
     return {{}, {}, error.what()};
@@ -214,6 +212,11 @@ TEST(JsonLinesStream, UnderstandsWhatOthersWriteAndSaysWhatIsBroken) {
       {R"({"index":1,"time":1,"process":0,"type":"ok","f":"read","key":7})", ""},
       {R"({"index":1,"time":1,"process":0,"type":"fail","f":"cas","error":"mismatch"})", ""},
       {R"({"process":0,"type":"ok","f":"read"})", ""},
+      {R"({"op_id":7,"process":0,"type":"ok","request_id": "a", "f":"read","value":4})", ""},
+      {R"({"process":0,"type":"ok","f":"read","op_id":7.5})", ""},
+      {R"({"process":0,"type":"ok","f":"read","op_id":})", "h:2:45: found '}'; expected a JSON value"},
+      {R"({"process":0,"type":"ok","f":"read","seen":7})",
+       R"(h:2:1: found the field "seen"; expected only the fields of an event)"},
       {R"({"index":01,"time":1,"process":0,"type":"ok","f":"read"})",
        "h:2:10: found the number 01; expected a number without leading zeros"},
       {R"({"index":1,"time":-1,"process":0,"type":"ok","f":"read"})", ""},
@@ -383,10 +386,13 @@ TEST(JsonLinesStream, ContinuesAtTheRightLineAfterBatchesThatItHasReadBefore) {
 }
 
 TEST(JsonScanner, ReadsEveryFieldOfAnAcceptedLineAsTheParserDoes) {
+  Vocabulary vocabulary;
+  const JsonScanner scanner(vocabulary);
   const std::string start = R"({"index":13,"time":1253100400,"process":3,"type":"fail","f":"add")";
   for (const std::string& original : {
            start + R"(,"key":"7","value":-41,"node":"n2","error":"x"})",
            start + R"(,"value":"a"})",
+           start + R"(,"op_id":17,"value":4,"request_id": "a"})",
            start + R"(,"key":"","value":null,"node":"","error":""})",
            std::string(R"({"process":3,"type":"ok","f":"read","key":17,"value":5})"),
            std::string(R"({"value": [1, "b"], "f": "cas", "error": null, "type": "ok", "node": 2, "process": 0})"),
@@ -398,7 +404,7 @@ TEST(JsonScanner, ReadsEveryFieldOfAnAcceptedLineAsTheParserDoes) {
       line[change / 256] = static_cast<char>(change % 256);
       const std::string padded = line + std::string(PieceReader::padding, '\0');
       Event event;
-      if (JsonScanner::scan_in_full(padded.data(), event) == nullptr) continue;
+      if (scanner.scan_in_full(padded.data(), event) == nullptr) continue;
       ++accepted;
       ASSERT_EQ(History{event}, read_json_lines(line, "h").events) << line;
     }

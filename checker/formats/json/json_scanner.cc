@@ -66,6 +66,20 @@ struct Fields {
   void read(EventField field, const char (&name)[size], const auto& scan_value) {
     if (!has_more || has(field) || !take(at, name)) return;
     seen |= 1U << static_cast<unsigned>(field);
+    read_value(scan_value);
+  }
+
+  // Returns whether it has passed an irrelevant field with a string or an unsigned integer.
+  bool skip(const IgnoredFields& ignored) {
+    std::string_view text;
+    const char* colon = has_more && *at == '"' ? scan_name(at, text) : nullptr;
+    if (colon == nullptr || *colon != ':' || !is_irrelevant_field(text, ignored)) return false;
+    at = colon + 1;
+    read_value([&](const char* value) { return scan_name(value, text); });
+    return true;
+  }
+
+  void read_value(const auto& scan_value) {
     take(at, " ");
     at = scan_value(at);
     has_more = at != nullptr && take(at, ",");
@@ -76,7 +90,8 @@ struct Fields {
 
 // Tries the fields in the order in which the recorder writes them, and again as long as that reads a further one.
 template <typename AnyEvent>
-const char* scan_event(const char* line, AnyEvent& event, JsonScanner::Texts& texts, const auto& scan_value) {
+const char* scan_event(const char* line, AnyEvent& event, JsonScanner::Texts& texts, const IgnoredFields& ignored,
+                       const auto& scan_value) {
   using enum EventField;
   if (!take(line, "{")) return nullptr;
   Fields fields{line};
@@ -85,7 +100,7 @@ const char* scan_event(const char* line, AnyEvent& event, JsonScanner::Texts& te
   const auto text = [](std::string_view& name) {
     return [&](const char* at) { return take(at, "null") ? at : scan_name(at, name); };
   };
-  for (unsigned before = ~0U; fields.has_more && fields.seen != before;) {
+  for (unsigned before = ~0U; fields.has_more && (fields.skip(ignored) || fields.seen != before);) {
     before = fields.seen;
     fields.read(index, "\"index\":", digits(event.index));
     fields.read(time, "\"time\":", digits(time_ns));
@@ -149,7 +164,7 @@ Number JsonScanner::Cache<Number>::number_of(std::string_view text, const auto& 
   const auto atom_of = [&](std::string_view text) {
     return atoms_.number_of(text, [&](std::string_view one) { return vocabulary_.atom(std::string(one)); });
   };
-  at = scan_event(at, event, last_, [&](const char* value) {
+  at = scan_event(at, event, last_, ignored_, [&](const char* value) {
     return scan_scalar_or_pair(value, [&](const char* scalar, int position) {
       return scan_scalar(scalar, position == 0 ? event.value : event.second, atom_of, Atom::integer);
     });
@@ -166,9 +181,9 @@ Number JsonScanner::Cache<Number>::number_of(std::string_view text, const auto& 
   return at;
 }
 
-const char* JsonScanner::scan_in_full(const char* at, Event& event) {
+const char* JsonScanner::scan_in_full(const char* at, Event& event) const {
   Texts texts;
-  at = scan_event(at, event, texts, [&](const char* value) {
+  at = scan_event(at, event, texts, ignored_, [&](const char* value) {
     return scan_scalar_or_pair(value, [&](const char* text, int position) {
       Value scalar;
       text = scan_scalar(text, scalar, [](std::string_view one) { return std::string(one); }, std::identity());

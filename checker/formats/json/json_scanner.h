@@ -3,10 +3,10 @@
 //   {"index":13,"time":1253100400,"process":3,"type":"ok","f":"write","key":"7","value":41,"node":"n2","error":"x"}\n
 //   {"type": "ok", "process": 3, "f": "cas", "key": 7, "value": [41, 42]}\r\n
 //
-// Accepts these fields in any order, with at most one space after a colon or comma. Strings must have no escapes, and
-// values must be integers, null, strings, or for a cas a list of two of these. It refuses every other line, valid or
-// not, and the caller then uses the parser of json_lines.h. So the scanner reports no errors. It reads what it accepts
-// as that parser does; a test and a fuzzer compare the two.
+// Accepts these fields and irrelevant ones (event_fields.h) in any order, with at most one space after a colon or
+// comma. Strings must have no escapes, and values must be integers, null, strings, or for a cas a list of two of these.
+// It refuses every other line, valid or not, and the caller then uses the parser of json_lines.h. So the scanner
+// reports no errors. It reads what it accepts as that parser does; a test and a fuzzer compare the two.
 
 #pragma once
 
@@ -14,22 +14,25 @@
 #include <chrono>
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 #include "checker/compact_event.h"
+#include "checker/formats/history_reader.h"
 
 namespace ordeal::checker {
 
 class JsonScanner {
  public:
   // Adds new words to `vocabulary`, which must outlive the scanner.
-  explicit JsonScanner(Vocabulary& vocabulary) : vocabulary_(vocabulary) {}
+  explicit JsonScanner(Vocabulary& vocabulary, IgnoredFields ignored = {})
+      : vocabulary_(vocabulary), ignored_(std::move(ignored)) {}
 
   // Parses the line at `at` and returns where the next one begins; nullptr: refused, and `event` is undefined. A zero
   // byte must end the text, and PieceReader::padding bytes from there on must be readable.
   const char* scan(const char* at, CompactEvent& event);
 
-  // Like scan(), but fills a default-constructed Event and needs no vocabulary.
-  static const char* scan_in_full(const char* at, Event& event);
+  // Like scan(), but fills a default-constructed Event and leaves the vocabulary alone.
+  const char* scan_in_full(const char* at, Event& event) const;
 
   // Views of a line. That of a missing field is null.
   struct Texts {
@@ -54,6 +57,7 @@ class JsonScanner {
   };
 
   Vocabulary& vocabulary_;
+  IgnoredFields ignored_;
   Texts last_;
   Cache<KeyId> keys_;
   Cache<Atom> atoms_;

@@ -112,10 +112,13 @@ std::string Cursor::found_here() const {
 }
 
 void Cursor::fail_at(std::size_t where, const std::string& found, std::string_view expected) const {
+  throw FormatError(message_at(where, found, expected));
+}
+
+std::string Cursor::message_at(std::size_t where, const std::string& found, std::string_view expected) const {
   const std::size_t newline = where == 0 ? std::string_view::npos : text_.rfind('\n', where - 1);
   const std::size_t column = newline == std::string_view::npos ? where + 1 : where - newline;
-  throw FormatError(
-      fmt::format("{}:{}:{}: found {}; expected {}", file_name_, line_of(where), column, found, expected));
+  return fmt::format("{}:{}:{}: found {}; expected {}", file_name_, line_of(where), column, found, expected);
 }
 
 // Most numbers are whole and short. This parses them in one pass.

@@ -44,6 +44,7 @@ class Cursor {
   // Throws FormatError: "file:line:column: found ...; expected ...". fail() describes what it finds at the cursor.
   [[noreturn]] void fail(std::string_view expected) const { fail_at(at_, found_here(), expected); }
   [[noreturn]] void fail_at(std::size_t where, const std::string& found, std::string_view expected) const;
+  std::string message_at(std::size_t where, const std::string& found, std::string_view expected) const;
 
   // Parsers call these to enforce input_limits.h: begin_value() before each outermost value, and count_element()
   // after it and after each value within it. count_element() throws InputTooLarge.

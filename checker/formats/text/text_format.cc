@@ -1,22 +1,14 @@
 #include "checker/formats/text/text_format.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 
-#include "checker/formats/jepsen/jepsen_log.h"
 #include "checker/formats/json/json_value.h"
 #include "checker/formats/text/characters.h"
 #include "checker/formats/text/cursor.h"
-#include "checker/formats/text/utf8.h"
 
 namespace ordeal::checker {
 namespace {
-
-constexpr std::string_view histories =
-    "a history: JSON Lines ({\"index\":0,...), a JSON array, EDN ({:process 0,... or [{...), or Jepsen's log (INFO "
-    "...)";
 
 // Common files that are no text, recognised by their first bytes.
 struct FileKind {
@@ -32,46 +24,13 @@ constexpr std::array kinds = {
              "7zXZ",
              "data compressed by xz", "a plain, gzip or zstd history; decompress it with unxz FILE"},
     FileKind{"BZh", "data compressed by bzip2", "a plain, gzip or zstd history; decompress it with bunzip2 FILE"},
+    FileKind{"<", "a web page or XML",
+             "a history; if you saved a page that displays one, download the raw file instead"},
     FileKind{"JEPSEN", "Jepsen's binary format", "the history.edn that Jepsen writes to the same directory"},
 };
 
-void refuse_what_is_no_text(const Cursor& cursor) {
-  const std::string_view head = cursor.text();
-  for (const FileKind& kind : kinds) {
-    if (head.starts_with(kind.begin)) cursor.fail_at(0, std::string(kind.found), kind.expected);
-  }
-  const std::size_t zero = head.find('\0');
-  if (zero == head.npos) return;
-  // In UTF-16, every other byte of an English text is zero.
-  const auto zeros = static_cast<std::size_t>(std::count(head.begin(), head.end(), '\0'));
-  if (zeros >= head.size() / 3) cursor.fail_at(0, "UTF-16 text", as_utf8);
-  cursor.fail_at(zero, "binary data (the byte 0x00)", histories);
-}
-
 std::string_view first_line(std::string_view text) {
   return text.substr(0, std::min(text.find_first_of("\r\n"), text.size()));
-}
-
-// A table is recognised by a separator that occurs several times in its first line.
-[[noreturn]] void refuse_text(const Cursor& cursor) {
-  const std::string_view line = first_line(cursor.text().substr(cursor.at()));
-  if (cursor.peek() == '<') {
-    cursor.fail_at(cursor.at(), "a web page or XML",
-                   "a history; if you saved a page that displays one, download the raw file instead");
-  }
-  const auto control = std::find_if(line.begin(), line.end(),
-                                    [](char c) { return static_cast<unsigned char>(c) < 0x20 && !is_space(c); });
-  if (control != line.end()) {
-    cursor.fail_at(cursor.at() + static_cast<std::size_t>(control - line.begin()),
-                   fmt::format("binary data (the byte 0x{:02x})", static_cast<unsigned>(*control)), histories);
-  }
-  for (const char separator : {',', ';', '\t'}) {
-    if (std::count(line.begin(), line.end(), separator) < 2) continue;
-    cursor.fail_at(cursor.at(), "a table (CSV)",
-                   "columns named process, type, f and value, or one JSON object per line, such as "
-                   "{\"process\":0,\"type\":\"invoke\",\"f\":\"write\",\"value\":3}");
-  }
-  cursor.fail(histories);
 }
 
 // At the first field of a '{': whether it is "name" : ... as in JSON. In EDN only a keyword could follow like that:
@@ -102,23 +61,21 @@ bool has_object_a_line(const Cursor& cursor) {
   return false;  // lines that end with a carriage return only
 }
 
-bool begins_log_line(std::string_view text) {
-  for (const std::string_view level : {"INFO", "WARN", "ERROR", "DEBUG", "TRACE", "FATAL"}) {
-    if (text.starts_with(level) && text.size() > level.size() && is_space(text[level.size()])) return true;
-  }
-  // 2026-03-01 10:00:00,100
-  constexpr std::string_view date = "0000-00-00 00:00:00";
-  return text.size() >= date.size() && std::equal(date.begin(), date.end(), text.begin(), [](char wanted, char c) {
-           return wanted == '0' ? is_digit(c) : c == wanted;
-         });
-}
-
 }  // namespace
 
+void reject_other_file_kinds(std::string_view head, const std::string& file_name) {
+  const Cursor cursor(head, file_name);
+  for (const FileKind& kind : kinds) {
+    if (head.starts_with(kind.begin)) cursor.fail_at(0, std::string(kind.found), kind.expected);
+  }
+  if (const std::size_t zero = head.find('\0'); zero != head.npos)
+    cursor.fail_at(zero, "the byte 0x00, as in binary data or UTF-16 text", as_utf8);
+}
+
 TextFormat text_format(std::string_view head, const std::string& file_name) {
+  reject_other_file_kinds(head, file_name);
   if (head.starts_with(byte_order_mark)) head.remove_prefix(byte_order_mark.size());
   Cursor cursor(head, file_name);
-  refuse_what_is_no_text(cursor);
   cursor.take_while(is_space);
   if (cursor.at_end()) return TextFormat::blank;
   const char first = cursor.peek();
@@ -132,23 +89,7 @@ TextFormat text_format(std::string_view head, const std::string& file_name) {
     if (inside.take_if('{') && is_json_field(inside)) return TextFormat::json_document;
   }
   if (std::string_view("{[(;#^").find(first) != std::string_view::npos) return TextFormat::edn;
-  if (begins_log_line(head.substr(cursor.at())) || holds_jepsen_events(head)) return TextFormat::jepsen_log;
-  refuse_text(cursor);
-}
-
-std::optional<std::string> code_page_warning(std::string_view head, const std::string& file_name) {
-  head = head.substr(0, judged_bytes);
-  for (std::size_t at = 0; at + 4 <= head.size();) {
-    const std::size_t length = utf8_length(head.substr(at));
-    if (length == 0) {
-      return fmt::format(
-          "{}: byte {} is not valid UTF-8, so names may be garbled; if the file uses a Windows code page, convert it "
-          "with iconv -f CP1252 -t UTF-8",
-          file_name, at);
-    }
-    at += length;
-  }
-  return std::nullopt;
+  return TextFormat::jepsen_log;
 }
 
 }  // namespace ordeal::checker

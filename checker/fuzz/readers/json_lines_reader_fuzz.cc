@@ -44,14 +44,6 @@ class Scanners {
   JsonScanner scanner_{vocabulary_};
 };
 
-// Includes the warnings about fields that nobody reads.
-Outcome read_whole(std::string_view text) {
-  UnreadFields unread;
-  Outcome whole = held(read_json_lines(text, "h", &unread));
-  if (const auto warning = unread.warning("h")) whole.warnings.push_back(*warning);
-  return whole;
-}
-
 // Reads each line twice, because the second time its strings may be cached; and reads all lines as one file.
 void compare_scanners(std::string_view text) {
   const auto scanners = std::make_unique<Scanners>();
@@ -71,7 +63,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
   compare_scanners(text);
   const CountedMemory memory;
-  const Outcome whole = outcome_of([&] { return read_whole(text); });
+  const Outcome whole = outcome_of([&] { return held(read_json_lines(text, "h")); });
   for (const std::size_t piece : {std::size_t{1} + size % 61, std::size_t{4096}}) {
     const Outcome in_pieces = outcome_of([&] {
       TextBytes source(bytes);
