@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 #include <unordered_map>
 #include <utility>
@@ -49,9 +50,12 @@ bool order_events(HistoryFile& file, const std::vector<std::int64_t>& ranks) {
     std::int64_t rank;
     bool is_completion;
     std::size_t event, call;  // positions before sorting; a completion without an invocation is its own call
+    int tier = 0;             // among the events of one rank
   };
   std::vector<Place> places;
   std::unordered_map<Process, Place> previous;
+  std::set<Process> concurrent;                        // their ranks decrease somewhere
+  std::vector<std::pair<std::int64_t, Process>> ties;  // an invocation has the rank of the previous completion
   for (const Event& event : file.events) {
     Place place{ranks[places.size()], event.type != EventType::invoke, places.size(), places.size()};
     const auto [last, is_first] = previous.try_emplace(event.process, place);
@@ -59,13 +63,25 @@ bool order_events(HistoryFile& file, const std::vector<std::int64_t>& ranks) {
       if (place.rank < last->second.rank) return false;
       place.call = last->second.event;
     }
+    if (place.rank < last->second.rank) concurrent.insert(event.process);
+    if (!is_first && !place.is_completion && place.rank == last->second.rank)
+      ties.emplace_back(place.rank, event.process);
     places.push_back(last->second = place);
   }
-  std::ranges::sort(places, {}, [](const Place& one) { return std::tuple(one.rank, one.is_completion, one.event); });
   std::map<Process, std::string>& names = file.notes.clients;
   ClientProcesses numbers;
   for (const auto& [process, place] : previous)
     numbers.expect(names.try_emplace(process, std::to_string(process)).first->second);
+  std::unordered_map<std::int64_t, Process> keeps_order;  // by rank
+  for (const auto& [rank, process] : ties) {
+    if (!concurrent.contains(process) && !names[process].empty()) keeps_order.try_emplace(rank, process);
+  }
+  for (Place& place : places) {
+    const auto kept = keeps_order.find(place.rank);
+    const bool is_kept = kept != keeps_order.end() && kept->second == file.events[place.event].process;
+    place.tier = is_kept ? 1 : place.is_completion ? 2 : 0;
+  }
+  std::ranges::sort(places, {}, [](const Place& one) { return std::tuple(one.rank, one.tier, one.event); });
   std::vector<Process> processes(places.size());
   History ordered;
   ordered.reserve(places.size());

@@ -14,8 +14,10 @@
 
 namespace ordeal::checker {
 
-// Sorts the events by `ranks`, which has one for each, and keeps their indices. At equal ranks invocations come first,
-// so that no false violation arises. Returns false, and changes nothing, if an operation would end before it begins.
+// Sorts the events by `ranks`, which has one for each, and keeps their indices. Returns false, and changes nothing, if
+// an operation would end before it begins. At equal ranks operations overlap, so that no false violation arises. Only
+// the first client that is sequential throughout keeps its own order there; one order of events cannot express that for
+// two.
 bool order_events(HistoryFile& file, const std::vector<std::int64_t>& ranks);
 
 // The same by their times, with new indices. An event whose time is 0 has none, and takes the previous one of its

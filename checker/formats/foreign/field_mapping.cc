@@ -22,11 +22,12 @@ void check_meaning(Role role, std::string_view meaning) {
   if (meaning.empty() || meaning == "MEANING") throw std::invalid_argument("replace MEANING by the value's meaning");
   if (role == Role::op) return;
   if (role == Role::type) allowed = {"invoke", "ok", "fail", "info"};
-  if (role == Role::outcome || role == Role::error || role == Role::result)
+  if (role == Role::outcome || role == Role::error || role == Role::result || role == Role::value)
     allowed = {"ok", "fail", "info", "absent", "mismatch"};
+  if (role == Role::expected) allowed = {"ok", "absent"};
   if (role == Role::found) allowed = {"true", "false"};
   if (allowed.empty()) {
-    throw std::invalid_argument("VALUE=MEANING needs one of the roles op, type, result, outcome, error and found");
+    throw std::invalid_argument(fmt::format("the role {} has no VALUE=MEANING", name_of(role)));
   }
   if (std::ranges::find(allowed, meaning) != allowed.end()) return;
   throw std::invalid_argument(

@@ -32,6 +32,27 @@ void set_times(History& events, const std::vector<long double>& times) {
     events[i].time = std::chrono::nanoseconds(std::llround((times[i] - origin) * unit));
 }
 
+// Times of different scales cannot be compared. Empty: the scale is unknown.
+std::string_view scale_of(const LogCell& time) {
+  const std::string* text = time.value->get_if<std::string>();
+  if (const std::size_t colon = text == nullptr ? std::string::npos : text->find(':'); colon != std::string::npos)
+    return text->find_first_of("+-ZU", colon) == std::string::npos ? "without a zone" : "with a zone";
+  const std::string name = in_lower_case(time.column->path);
+  for (const std::string_view unit : {"in ns", "in us", "in ms"}) {
+    if (name.ends_with(unit.substr(3))) return unit;
+  }
+  return "";
+}
+
+bool all_overlap(const History& events) {
+  auto last_call = std::chrono::nanoseconds::min(), first_end = std::chrono::nanoseconds::max();
+  for (const Event& event : events) {
+    if (event.type == EventType::invoke) last_call = std::max(last_call, event.time);
+    if (event.type == EventType::ok) first_end = std::min(first_end, event.time);
+  }
+  return last_call <= first_end;
+}
+
 class LogReader {
  public:
   LogReader(const std::vector<NamedText>& files, const Records& records, const std::vector<FieldMapping>& mappings)
@@ -206,8 +227,11 @@ class LogReader {
     const bool needs_value = f == "write" || f == "put" || f == "cas" || f == "append";
     Value value = f == "delete" ? Value() : (needs_value ? row_with(Role::value, operation) : row).value(Role::value);
     const bool has_new = replacement != nullptr && (is_zero_value(value) || !is_zero_value(*replacement->value));
+    if (needs_value && f != "cas" && is_unset(value) && expected != nullptr && !is_zero_value(*expected->value))
+      reject(row, "an expected value in a " + f,
+             "it only in a cas; if this field also holds what is written, give it the role value");
     if (f != "cas") return is_unset(value) && has_new ? *replacement->value : value;
-    if (expected != nullptr) return List{*expected->value, has_new ? *replacement->value : value};
+    if (expected != nullptr) return List{row.value(Role::expected), has_new ? *replacement->value : value};
     if (has_new) return List{value, *replacement->value};
     if (value.get_if<List>() != nullptr) return value;
     reject(row, "a cas without its two values", "[expected, new], or --field expected=FIELD --field new=FIELD");
@@ -242,17 +266,21 @@ class LogReader {
     return call;
   }
 
-  long double time_of(const LogRow& row, Role role) const {
+  long double time_of(const LogRow& row, Role role) {
     const LogCell* cell = row.find(role);
     if (cell == nullptr || is_unset(*cell->value))
       reject(row, "no time", "one in every record; a duration needs the role ignore");
+    if (const std::string_view scale = scale_of(*cell);
+        !scale.empty() && scales_.insert(scale).second && scales_.size() > 1)
+      reject(row, fmt::format("a time {} in the field {}", scale, printable(cell->column->path)),
+             "all times in one form");
     const auto exact = std::ranges::find(row.record->fractions, cell->column->path, &Field::first);
     if (const auto time = moment_in(exact == row.record->fractions.end() ? *cell->value : exact->second)) return *time;
     reject(row, fmt::format("the time {} in the field {}", in_words(*cell->value), printable(cell->column->path)),
            "a number such as 1700000000.25, or a date such as 2026-03-01T10:00:00.123Z");
   }
 
-  bool has_end(const LogRow& row) const {
+  bool has_end(const LogRow& row) {
     if (is_unset(row.value(Role::end))) return false;
     const long double start = time_of(row, Role::start), end = time_of(row, Role::end);
     if (end >= never_ends || (end < start && (end == 0 || end == -1))) return false;
@@ -269,7 +297,8 @@ class LogReader {
     bool has_reads = false, has_results = false;
     for (LogOperation& operation : operations) {
       if (operation.last == nullptr) continue;
-      Event& end = operation.completion.emplace(outcomes.completion(operation));
+      outcomes.complete(operation, is_versioned_);
+      Event& end = *operation.completion;
       if (end.type != EventType::ok || !only_asks(end.f)) continue;
       has_reads = true;
       has_results = has_results || !end.value.is_nil();
@@ -277,22 +306,25 @@ class LogReader {
     }
     // In a short history, even the field that holds the values may not vary.
     if (has_reads && (!has_results || !has(Role::value))) leave_fields_without_role(/*only_if_they_vary=*/false);
+    const auto writes = [](const LogOperation& one) { return one.call.f == "write" || one.call.f == "put"; };
+    if (has_results && !has(Role::value) && !has(Role::replacement) && std::ranges::any_of(operations, writes))
+      question_.leave_role(Role::value);
     if (question_.is_open()) {
-      understood_ = description_of_sample(question_, operations);
+      if (question_.sample() != nullptr) understood_ = description_of_sample(question_, operations);
       return;
     }
+    outcomes.unify_missing_keys(operations);
+    if (outcomes.has_missing_key()) file.nil_reads_say_nothing = false;
     if (const LogQuestion& later = outcomes.question_if_invalid(); later.is_open()) {
       file.notes.question_if_invalid = fmt::format(
-          "{}: no verdict, because the history is invalid if the writes that reported `false` had no "
-          "effect, but they may have timed out.\n{}",
-          name, later.text(fields_, description_of_sample(later, operations)));
+          "{}: no verdict, because the history may be valid or invalid, depending on what some values mean.\n{}", name,
+          later.text(fields_, description_of_sample(later, operations)));
     }
     put_in_order(operations, file);
     // These times have made the order. Unless they are Unix times in a known unit, a report would misstate them.
     if (fields_.has_whole_operations() && file.events.front().time < std::chrono::years(30)) {
       for (Event& event : file.events) event.time = {};
     }
-    outcomes.unify_missing_keys(file);
     if (is_versioned_) rewrite_versioned_puts(file);
   }
 
@@ -302,13 +334,14 @@ class LogReader {
     });
     const Event& call = found->call;
     const std::optional<Event>& end = found->completion;
-    return fmt::format("client {}: {}{}{} → {}{}", client_of(*found->first), call.f,
+    std::string outcome(question.sample_has_word() ? "?" : name_of(end ? end->type : EventType::info));
+    if (outcome == "ok" && only_asks(call.f)) outcome += ", " + in_words(end->value);
+    return fmt::format("{}{}{}{} → {}", has(Role::client) ? "client " + client_of(*found->first) + ": " : "", call.f,
                        call.value.is_nil() ? "" : " " + in_words(call.value),
-                       call.key ? " on key " + in_words(*call.key) : "", name_of(end ? end->type : EventType::info),
-                       end && only_asks(call.f) ? ", " + in_words(end->value) : "");
+                       call.key ? " on key " + in_words(*call.key) : "", outcome);
   }
 
-  void put_in_order(std::vector<LogOperation>& operations, HistoryFile& file) const {
+  void put_in_order(std::vector<LogOperation>& operations, HistoryFile& file) {
     const bool is_whole = fields_.has_whole_operations();
     const LogColumn* time = fields_.find(Role::time);
     const bool is_timed = is_whole || (time != nullptr && time->set_cells > 0);
@@ -338,6 +371,12 @@ class LogReader {
     }
     for (const auto& [client, process] : clients) file.notes.clients[process] = client;
     if (!times.empty()) set_times(file.events, times);
+    const bool has_one_time =
+        is_whole && operations.size() > 1 && std::ranges::count(times, times[0]) == std::ssize(times);
+    if (has_one_time || (is_whole && operations.size() > clients.size() && all_overlap(file.events))) {
+      file.notes.omit("operation", "all of them overlap; give start and end one unit, and all their digits",
+                      operations.size());
+    }
     if (time != nullptr) file.notes.time_field = time->path;
     const bool by_time = is_timed && (is_whole || files_.size() > 1 || time->mapping != nullptr);
     if (by_time ? order_by_time(file) : order_events(file, places)) return;
@@ -352,6 +391,7 @@ class LogReader {
   const LogFields fields_;
   LogQuestion question_;
   std::string understood_;  // the operation of the question's sample
+  std::set<std::string_view> scales_;
   bool is_versioned_ = false, files_name_clients_ = false;
 };
 

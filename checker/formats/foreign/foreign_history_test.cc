@@ -115,7 +115,7 @@ TEST(ForeignHistories, HaveARecordForEachOperation) {
 {"client":"a","op":"write","value":3,"start":1700000000,"end":1700000000.5})",
        both},
       {"dates, with and without fractions",
-       R"({"client":"a","op":"write","value":3,"start":"2026-03-01T10:00:00","end":"2026-03-01 10:00:01.5+00:00"}
+       R"({"client":"a","op":"write","value":3,"start":"2026-03-01T10:00:00Z","end":"2026-03-01 10:00:01.5+00:00"}
 {"client":"b","op":"read","value":3,"start":"2026-03-01T11:00:00.5+01:00","end":"2026-03-01T10:00:02Z"})",
        both},
       {"nanoseconds, as Porcupine has them",
@@ -155,6 +155,8 @@ TEST(ForeignHistories, StandInAllKindsOfFiles) {
       {"a cell too many", "process,type,f,value\n0,invoke,write,3,4\n0,ok,write,3\n",
        "h:2:1: found 5 cells; expected 4, one for each column; quote any cell that contains the separator"},
       {"in a field of an object", R"({"test":"mine","history":[)" + call + "," + answer + "]}", write},
+      {"there, with nested requests and without clients",
+       R"({"version":1,"operations":[{"call":1,"return":2,"input":{"kind":"write","value":3}}]})", write},
       {"the same in EDN",
        "{:test \"mine\" :history [{:process 0 :type :invoke :f :write :value 3}{:process 0 :type :ok :f :write}]}",
        write},
@@ -194,11 +196,14 @@ TEST(EventOrder, GivesAClientANewNumberAfterAnIndeterminateOperation) {
             "0 invoke write 3; 0 info write 3; 5 invoke read nil; 6 invoke read nil; 6 ok read 3");
 }
 
-TEST(EventOrder, LetsOperationsOverlapAtEqualRanksAndRejectsOneThatEndsBeforeItBegins) {
+TEST(EventOrder, LetsOnlyDifferentClientsOverlapAtEqualRanksAndRejectsOneThatEndsBeforeItBegins) {
   HistoryFile file = read_history("0 :invoke :write 3\n0 :ok :write 3\n0 :invoke :read nil\n0 :ok :read 3\n", "h");
   EXPECT_FALSE(order_events(file, {1, 2, 4, 3}));
-  ASSERT_TRUE(order_events(file, {1, 2, 2, 3}));
-  EXPECT_EQ(foreign_events(*held(file)), "0 invoke write 3; 1 invoke read nil; 0 ok write 3; 1 ok read 3");
+  HistoryFile of_two = file;
+  of_two.events[2].process = of_two.events[3].process = 1;
+  ASSERT_TRUE(order_events(file, {1, 2, 2, 3}) && order_events(of_two, {1, 2, 2, 3}));
+  EXPECT_EQ(foreign_events(*held(file)), "0 invoke write 3; 0 ok write 3; 0 invoke read nil; 0 ok read 3");
+  EXPECT_EQ(foreign_events(*held(of_two)), "0 invoke write 3; 1 invoke read nil; 0 ok write 3; 1 ok read 3");
 }
 
 }  // namespace

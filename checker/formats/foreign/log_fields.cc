@@ -28,7 +28,8 @@ const LogCell* LogRow::find(Role role) const {
 const Value& LogRow::value(Role role) const {
   static const Value nil;
   const LogCell* cell = find(role);
-  return cell == nullptr ? nil : *cell->value;
+  const std::string* meant = cell == nullptr ? nullptr : cell->column->declared(*cell->value, /*exactly=*/true);
+  return cell == nullptr || (meant != nullptr && *meant == "absent") ? nil : *cell->value;
 }
 
 std::string LogRow::text(Role role) const {
@@ -171,6 +172,8 @@ void LogFields::settle_roles() {
     if (role == Role::type && !has_type(column, std::nullopt) && !has_op) role = Role::op;
     if (role == Role::type && (has_whole_operations_ || (has_events && !has_type(column, std::nullopt)))) role.reset();
     if (role == Role::version && !has_versions) role.reset();
+    const auto is_data = [&](const Value* value) { return !outcome_in(column.meaning, *value); };  // as in {"Ok": "a"}
+    if (role != Role::error && column.meaning.is_flag && std::ranges::any_of(column.examples, is_data)) role.reset();
     if (role && role < Role::time && role != Role::id && std::ranges::count(mappings_, role, &FieldMapping::role) > 0)
       role.reset();
     if (column.path == logger_time) role = has_time ? Role::ignore : Role::time;

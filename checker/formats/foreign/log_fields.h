@@ -43,7 +43,7 @@ struct LogRow {
   std::vector<LogCell> cells = {};
 
   const LogCell* find(Role role) const;  // prefers a cell that is set; nullptr: there is none
-  const Value& value(Role role) const;   // nil if there is none
+  const Value& value(Role role) const;   // nil if there is none, or if it is declared to mean `absent`
   std::string text(Role role) const;     // LogColumn::word_for(); empty for nil
 };
 

@@ -37,11 +37,6 @@ bool may_return(const LogCell& result, const Event& call) {
   return result.column->meaning.role == Role::value || (call.value.is_nil() && call.f != "delete");
 }
 
-bool applies_to(ReportedOutcome outcome, std::string_view f) {
-  if (outcome == ReportedOutcome::not_found) return only_asks(f);
-  return outcome != ReportedOutcome::not_swapped || compares(f);
-}
-
 // Whether a completion that is not a read carries this result instead of its argument.
 bool is_returned(const LogCell& result, const Event& call) {
   const Value& value = *result.value;
@@ -64,10 +59,11 @@ LogOutcomes::LogOutcomes(const std::vector<LogOperation>& operations, LogQuestio
     const Event& call = operation.call;
     const List* pair = call.f == "cas" ? call.value.get_if<List>() : nullptr;
     const Value& written = pair != nullptr && !pair->empty() ? pair->back() : call.value;
-    if (written.get_if<std::string>() != nullptr) written_.insert(written);
+    written_.insert(written);
     if (operation.last == nullptr) continue;
     for (const LogCell& cell : operation.last->cells) {
-      const bool is_explicit = cell.column->meaning.role == Role::outcome && !is_zero_value(*cell.value);
+      const std::optional<Role> role = cell.column->meaning.role;
+      const bool is_explicit = (role == Role::outcome || role == Role::found) && !is_zero_value(*cell.value);
       if (is_explicit && outcome_of(cell) == ReportedOutcome::ok) reports_success_[call.f].insert(cell.column);
     }
     const LogCell* result = returns_data(call.f) ? nullptr : result_of(operation);
@@ -78,18 +74,21 @@ LogOutcomes::LogOutcomes(const std::vector<LogOperation>& operations, LogQuestio
 LogOutcomes::Report LogOutcomes::strongest_report(const LogOperation& operation, std::vector<LogCell>& unknown) const {
   static const Value omitted, no(false);
   Report report;
+  const std::string& f = operation.call.f;
+  const auto found = reports_success_.find(f);
+  std::set<LogColumn*> silent = found == reports_success_.end() ? std::set<LogColumn*>() : found->second;
   const auto consider = [&](const LogCell& cell, std::optional<ReportedOutcome> outcome) {
-    if (!outcome) unknown.push_back(cell);
-    if (outcome && applies_to(*outcome, operation.call.f) && *outcome > report.outcome) report = {*outcome, cell};
+    if (!outcome) return unknown.push_back(cell);
+    if (outcome == ReportedOutcome::not_found && !only_asks(f) && (f != "delete" || !silent.contains(cell.column)))
+      return;
+    if ((outcome != ReportedOutcome::not_swapped || compares(f)) && *outcome > report.outcome)
+      report = {*outcome, cell};
   };
-  std::vector<LogColumn*> silent;
-  if (const auto found = reports_success_.find(operation.call.f); found != reports_success_.end())
-    silent.assign(found->second.begin(), found->second.end());
   for (const LogCell& cell : operation.last->cells) {
     const std::optional<Role> role = cell.column->meaning.role;
     if ((role != Role::outcome && role != Role::error && role != Role::found) || is_unset(*cell.value)) continue;
-    std::erase(silent, cell.column);
     consider(cell, outcome_of(cell));
+    silent.erase(cell.column);
   }
   // A field that reports the success of other such operations says something by its absence: Go omits `false`.
   for (LogColumn* column : silent) {
@@ -105,12 +104,14 @@ std::optional<ReportedOutcome> LogOutcomes::status_in(const LogCell& result, con
   const Value& value = *result.value;
   const Event& call = operation.call;
   const bool is_text = value.get_if<std::string>() != nullptr, is_data = returns_data(call.f);
-  if (is_unset(value) || value == call.value || (is_data && (!is_text || written_.contains(value))))
-    return ReportedOutcome::ok;
+  if (is_unset(value) || value == call.value || (is_data && written_.contains(value))) return ReportedOutcome::ok;
   const std::optional<ReportedOutcome> known = outcome_word(value);
-  if (const auto declared = declared_outcome(result, /*exactly=*/known.has_value())) return declared;
+  const std::optional<ReportedOutcome> declared = declared_outcome(result, /*exactly=*/known || (is_data && !is_text));
+  // One number may stand for a missing key in reads, and for something else in the other operations.
+  if (declared && (is_text || is_data == (declared == ReportedOutcome::absent))) return declared;
   if (known) return known;
-  if (is_data) return holds_status_.contains(result.column) ? std::nullopt : std::optional(ReportedOutcome::ok);
+  if (is_data)
+    return is_text && holds_status_.contains(result.column) ? std::nullopt : std::optional(ReportedOutcome::ok);
   if (value == Value(false)) return compares(call.f) ? ReportedOutcome::not_swapped : ReportedOutcome::negative;
   // Zero is Go's value of an unused field, but it may also mean that a comparison failed.
   const bool is_ok = is_zero_value(value) ? !compares(call.f) || reports_success_.contains(call.f)
@@ -118,9 +119,9 @@ std::optional<ReportedOutcome> LogOutcomes::status_in(const LogCell& result, con
   return is_ok ? std::optional(ReportedOutcome::ok) : std::nullopt;
 }
 
-Event LogOutcomes::completion(const LogOperation& operation) {
+void LogOutcomes::complete(LogOperation& operation, bool is_versioned) {
   const LogRow& row = *operation.last;
-  Event event = operation.call;
+  Event& event = operation.completion.emplace(operation.call);
   event.type = operation.type;
   std::vector<LogCell> unknown;
   Report report = strongest_report(operation, unknown);
@@ -138,42 +139,59 @@ Event LogOutcomes::completion(const LogOperation& operation) {
   }
   const bool is_explained = operation.type != EventType::ok || report.outcome > ReportedOutcome::fail;
   for (const LogCell& cell : unknown) {
-    if (!is_explained) question_.leave_word(cell, row);
+    const bool is_observation =
+        report.outcome == ReportedOutcome::mismatch && cell.column->meaning.role == Role::result;
+    if (!is_explained || is_observation) question_.leave_word(cell, row);
     if (report.cell.value == nullptr) report.cell = cell;
   }
   if (report.outcome == ReportedOutcome::negative && !is_explained)
     (asks || compares(event.f) ? question_ : question_if_invalid_).leave_word(report.cell, row);
   if (report.cell.value != nullptr) event.error = unquoted(*report.cell.value);
-  if (event.type == EventType::info || (event.error.starts_with('[') && interpret_maelstrom_error(event))) return event;
+  if (event.type == EventType::info || (event.error.starts_with('[') && interpret_maelstrom_error(event))) return;
   const bool is_missing = report.outcome == ReportedOutcome::absent || report.outcome == ReportedOutcome::not_found;
   const bool differs = report.outcome == ReportedOutcome::mismatch || report.outcome == ReportedOutcome::not_swapped;
   has_missing_key_ = has_missing_key_ || is_missing;
-  if (is_missing && (asks || event.f == "delete"))
-    return {.process = event.process, .type = EventType::ok, .f = event.f, .key = event.key, .node = event.node};
-  if (is_missing || differs) event.error = differs || event.f == "cas" ? "mismatch" : "absent";
+  if (is_missing && (asks || (is_among(event.f, " write put cas delete ") && !is_versioned))) {
+    if (!asks) operation.call = {.f = "read", .key = event.key, .node = event.node};
+    event = {.type = EventType::ok, .f = operation.call.f, .key = event.key, .node = event.node};
+    return;
+  }
+  if (is_missing || differs) event.error = differs ? "mismatch" : "absent";
   if (event.type == EventType::ok && report.outcome != ReportedOutcome::ok)
     event.type = report.outcome == ReportedOutcome::info ? EventType::info : EventType::fail;
-  return event;
 }
 
 // Go returns "" for a missing key. That is nil in a store with deletes, and nil is "" in a store of appended strings.
-void LogOutcomes::unify_missing_keys(HistoryFile& file) const {
-  const auto any = [&](const auto& holds) { return std::ranges::any_of(file.events, holds); };
-  const bool appends =
-      any([](const Event& one) { return one.f == "append" && one.value.get_if<std::string>() != nullptr; });
-  const bool reads_lists =
-      any([](const Event& one) { return only_asks(one.f) && one.value.get_if<List>() != nullptr; });
-  const bool deletes = any([](const Event& one) { return one.f == "delete"; });
-  const bool empty_is_nil = !appends && (deletes || has_missing_key_) && !written_.contains("");
-  for (Event& event : file.events) {
-    if (only_asks(event.f) && event.type == EventType::ok && is_unset(event.value)) {
-      if (appends && !reads_lists) event.value = "";
-      if (empty_is_nil) event.value = Nil();
-    }
-    const List* pair = event.f == "cas" && empty_is_nil ? event.value.get_if<List>() : nullptr;
-    if (pair != nullptr && pair->size() == 2 && pair->front() == Value("")) event.value = List{Value(), pair->back()};
+void LogOutcomes::unify_missing_keys(std::vector<LogOperation>& operations) {
+  bool appends = false, reads_lists = false, deletes = false, reads_nil = false, has_only_registers = true;
+  for (const auto& [first, last, type, call, end] : operations) {
+    const bool has_read = end && end->type == EventType::ok && only_asks(call.f);
+    appends = appends || (call.f == "append" && call.value.get_if<std::string>() != nullptr);
+    reads_lists = reads_lists || (has_read && end->value.get_if<List>() != nullptr);
+    reads_nil = reads_nil || (has_read && end->value.is_nil());
+    deletes = deletes || call.f == "delete";
+    has_only_registers = has_only_registers && is_among(call.f, " read get write put cas delete ");
   }
-  if (has_missing_key_) file.nil_reads_say_nothing = false;
+  const bool empty_is_nil = !appends && (deletes || has_missing_key_) && !written_.contains("");
+  for (LogOperation& operation : operations) {
+    std::optional<Event>& end = operation.completion;
+    const List* pair = operation.call.f == "cas" ? operation.call.value.get_if<List>() : nullptr;
+    if (pair != nullptr && pair->size() == 2 && pair->front() == Value("") && empty_is_nil)
+      operation.call.value = (end ? end->value : operation.call.value) = List{Value(), pair->back()};
+    if (!end || end->type != EventType::ok) continue;
+    const bool asks = only_asks(end->f);
+    if (asks && is_unset(end->value) && appends && !reads_lists) end->value = "";
+    if (asks && is_unset(end->value) && empty_is_nil) end->value = Nil();
+    const LogCell* seen = asks ? result_of(operation) : operation.first->find(Role::expected);
+    if (!has_only_registers || seen == nullptr || written_.contains(*seen->value) ||
+        seen->column->declared(*seen->value) != nullptr)
+      continue;
+    const bool may_mean_missing = asks ? end->value == *seen->value && !is_unset(end->value) && !reads_lists &&
+                                             (deletes || seen->value->get_if<std::string>() != nullptr)
+                                       : end->f == "cas" && reads_nil && is_zero_value(*seen->value) &&
+                                             !operation.call.value.get_if<List>()->front().is_nil();
+    if (may_mean_missing) question_if_invalid_.leave_word(*seen, asks ? *operation.last : *operation.first);
+  }
 }
 
 }  // namespace ordeal::checker

@@ -28,13 +28,15 @@ class LogOutcomes {
   // `question` gets the words that are left, and must outlive this object.
   LogOutcomes(const std::vector<LogOperation>& operations, LogQuestion& question);
 
-  Event completion(const LogOperation& operation);
+  // Sets the completion. An operation that only found its key missing becomes a read of nil.
+  void complete(LogOperation& operation, bool is_versioned);
 
-  // Gives missing keys one representation. Call this last.
-  void unify_missing_keys(HistoryFile& file) const;
+  // Gives missing keys one representation. Call this after all operations are complete.
+  void unify_missing_keys(std::vector<LogOperation>& operations);
+  bool has_missing_key() const { return has_missing_key_; }
 
-  // A write that reported only `false` is read as failed, although it may have timed out. That reading allows the
-  // least, so these words need a meaning only if the history is invalid.
+  // Words that were given their strictest meaning, so that they need one only if the history is invalid: `false` for a
+  // write, which may have timed out, and a value that nobody wrote, which may stand for a missing key.
   const LogQuestion& question_if_invalid() const { return question_if_invalid_; }
 
  private:

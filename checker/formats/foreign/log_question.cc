@@ -35,7 +35,8 @@ std::string_view legend_of_words(Role role) {
   }
   if (role == Role::type) return "For type, MEANING is invoke, ok, fail (no effect) or info (indeterminate).";
   if (role == Role::found) return "For found, MEANING is true or false.";
-  return "For an outcome or result, MEANING is ok, fail (certainly no effect), info (indeterminate), absent (no such "
+  return "MEANING is ok (for a read, an ordinary value), fail (certainly no effect), info (indeterminate), absent (no "
+         "such "
          "key) or mismatch (a cas saw another value). A word that ends in * stands for all words that begin so.";
 }
 
@@ -48,6 +49,7 @@ void LogQuestion::leave_field(const LogColumn& column, const LogRow& row) {
 
 void LogQuestion::leave_word(const LogCell& cell, const LogRow& row) {
   leave_field(*cell.column, row);
+  sample_has_word_ = sample_has_word_ || sample_ == &row;
   const auto left = left_.find(cell.column->path);
   if (left != left_.end() && left->second.words.size() < most_listed)
     left->second.words.insert(pattern_for(cell.value->is_nil() ? "" : unquoted(*cell.value)));

@@ -129,7 +129,7 @@ std::optional<ReportedOutcome> outcome_word(const Value& value) {
   if (is_among(word, " ok success ")) return ReportedOutcome::ok;
   if (is_among(error, " absent nokey notfound keynotfound keydoesnotexist ")) return ReportedOutcome::absent;
   if (is_among(word, " mismatch errversion ")) return ReportedOutcome::mismatch;
-  if (is_among(word, " fail failed ")) return ReportedOutcome::fail;
+  if (word == "fail" || word == "failed") return word == "fail" ? ReportedOutcome::fail : ReportedOutcome::negative;
   if (is_among(error, " info unknown timeout timedout maybe ")) return ReportedOutcome::info;
   return std::nullopt;
 }
@@ -142,8 +142,9 @@ std::optional<ReportedOutcome> outcome_in(const NameMeaning& field, const Value&
   if (field.role == Role::found) return std::nullopt;
   const std::optional<ReportedOutcome> outcome = outcome_word(value);
   if (field.role != Role::error) return outcome;
-  if (word.find("timeout") != word.npos || word.find("timedout") != word.npos) return ReportedOutcome::info;
-  // As the text of an error, "failed" does not rule out that the operation took effect.
+  if (word.starts_with("timeout") || word.ends_with("timeout") || word.ends_with("timedout"))
+    return ReportedOutcome::info;
+  // As the text of an error, "fail" does not rule out that the operation took effect.
   return outcome == ReportedOutcome::fail ? std::nullopt : outcome;
 }
 

@@ -21,9 +21,9 @@ enum class Side : std::uint8_t { top, input, output };
 // What a record reports about its operation. If several fields report something, the last in this order counts.
 enum class ReportedOutcome : std::uint8_t {
   ok,
-  not_found,    // found: false. Only for reads, because Go also writes it for every other operation
+  not_found,    // found: false. Only for reads and deletes, because Go also writes it for every other operation
   not_swapped,  // swapped: false. Only for a cas or an acquire, for the same reason
-  negative,     // a bare `false`: the operation was rejected or timed out, or the key is missing
+  negative,     // a bare `false` or "failed": the operation was rejected or timed out, or the key is missing
   fail,
   mismatch,
   absent,

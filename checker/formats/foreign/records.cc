@@ -22,7 +22,8 @@ bool is_operation(const Map* map) {
   const auto has = [&](Role role) {
     return std::ranges::any_of(*map, [&](const Field& one) { return meaning_of_name(one.first).role == role; });
   };
-  return map != nullptr && (has(Role::client) || (has(Role::op) && (has(Role::key) || has(Role::value))));
+  return map != nullptr &&
+         (has(Role::client) || ((has(Role::op) || has(Role::start)) && (has(Role::key) || has(Role::value))));
 }
 
 // A double keeps only 15 digits for certain.

@@ -2,7 +2,6 @@
 
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -15,33 +14,6 @@ std::int64_t version_in(const Event& event) {
   return event.value.field_or<std::int64_t>("version");
 }
 
-// A get without a version still identifies one if its value was put with only one version.
-void infer_read_versions(HistoryFile& file) {
-  std::map<std::pair<std::optional<std::string>, std::string>, std::set<std::int64_t>> versions;
-  const auto versions_of = [&](const Event& event) -> std::set<std::int64_t>& {
-    return versions[{event.key, to_string(*event.value.find("value"))}];
-  };
-  bool reads_have_versions = false;
-  for (const Event& event : file.events) {
-    if (event.process == nemesis_process || version_in(event) == 0) continue;
-    reads_have_versions = reads_have_versions || only_asks(event.f);
-    versions_of(event).insert(version_in(event));
-  }
-  for (Event& event : file.events) {
-    if (event.type != EventType::ok || !only_asks(event.f) || version_in(event) != 0) continue;
-    const Value value = *event.value.find("value");
-    const std::set<std::int64_t> possible = reads_have_versions ? std::set<std::int64_t>() : versions_of(event);
-    if (value.is_nil() || (value == Value("") && possible.empty())) {
-      event.value = Nil();
-    } else if (possible.size() == 1 && value != Value("")) {
-      event.value = versioned_value(value, *possible.begin());
-    } else if (!possible.empty()) {
-      event.type = EventType::fail;
-      file.notes.omit("read", "the log has no version for the value that was read, and several versions are possible");
-    }
-  }
-}
-
 }  // namespace
 
 Value versioned_value(Value value, std::int64_t version) {
@@ -49,7 +21,14 @@ Value versioned_value(Value value, std::int64_t version) {
 }
 
 void rewrite_versioned_puts(HistoryFile& file) {
-  infer_read_versions(file);
+  for (Event& event : file.events) {
+    if (event.type != EventType::ok || !only_asks(event.f) || version_in(event) != 0) continue;
+    if (!is_unset(*event.value.find("value"))) {
+      event.type = EventType::fail;
+      file.notes.omit("read", "the log has no version for the value that was read");
+    }
+    event.value = Nil();
+  }
   std::map<std::pair<std::optional<std::string>, std::int64_t>, Value> revealed;
   for (const Event& event : file.events) {
     if (event.type == EventType::ok) revealed.try_emplace({event.key, version_in(event)}, event.value);

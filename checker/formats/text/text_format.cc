@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "checker/formats/json/json_value.h"
 #include "checker/formats/text/characters.h"
 #include "checker/formats/text/cursor.h"
 
@@ -31,21 +30,6 @@ constexpr std::array kinds = {
 
 std::string_view first_line(std::string_view text) {
   return text.substr(0, std::min(text.find_first_of("\r\n"), text.size()));
-}
-
-// At the first field of a '{': whether it is "name" : ... as in JSON. In EDN only a keyword could follow like that:
-// "name" :keyword.
-bool is_json_field(Cursor cursor) {
-  skip_json_blanks(cursor);
-  if (cursor.at_end()) return true;
-  if (!cursor.take_if('"')) return false;
-  cursor.take_while([](char c) { return c != '"'; });
-  cursor.take_if('"');
-  skip_json_blanks(cursor);
-  if (cursor.at_end()) return true;
-  if (!cursor.take_if(':')) return false;
-  const char c = static_cast<char>(cursor.peek() | 0x20);
-  return c < 'a' || c > 'z' || c == 't' || c == 'f' || c == 'n';
 }
 
 // At a '{': whether each line is an object of its own.
@@ -79,15 +63,10 @@ TextFormat text_format(std::string_view head, const std::string& file_name) {
   cursor.take_while(is_space);
   if (cursor.at_end()) return TextFormat::blank;
   const char first = cursor.peek();
-  Cursor inside = cursor;
-  inside.take();
-  if (first == '{' && is_json_field(inside)) {
-    return has_object_a_line(cursor) ? TextFormat::json_lines : TextFormat::json_document;
-  }
-  if (first == '[') {
-    inside.take_while(is_space);
-    if (inside.take_if('{') && is_json_field(inside)) return TextFormat::json_document;
-  }
+  // The first name of JSON is in quotes, and that of EDN is a keyword.
+  const std::size_t name = head.find_first_not_of("[{ \t\r\n");
+  if ((first == '{' || first == '[') && (name == head.npos ? first == '{' : head[name] == '"'))
+    return first == '{' && has_object_a_line(cursor) ? TextFormat::json_lines : TextFormat::json_document;
   if (std::string_view("{[(;#^").find(first) != std::string_view::npos) return TextFormat::edn;
   return TextFormat::jepsen_log;
 }

@@ -18,7 +18,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   set(sanitizers -fsanitize=address,undefined -fno-sanitize-recover=all -g1)
   add_library(checker_readers_fuzzed STATIC EXCLUDE_FROM_ALL ${sources} ${what_must_hold})
   target_include_directories(checker_readers_fuzzed PUBLIC ${PROJECT_SOURCE_DIR})
-  target_link_libraries(checker_readers_fuzzed PUBLIC fmt::fmt-header-only Boost::headers)
+  target_link_libraries(checker_readers_fuzzed PUBLIC checker fmt::fmt-header-only Boost::headers)
   target_compile_options(checker_readers_fuzzed PUBLIC ${sanitizers} PRIVATE -fsanitize=fuzzer-no-link)
 endif()
 

@@ -150,12 +150,64 @@ TEST_F(OrdealCheck, AsksAboutWhatIsLeftAndGivesBothTwinsTheirVerdictOnceItIsSett
   }
 }
 
+TEST_F(OrdealCheck, AsksWhetherAValueThatNobodyWroteStandsForAMissingKey) {
+  const std::string table = "client,op,value,expected,start,end\n", deleted = table + "0,put,1,,1,2\n0,delete,,,3,4\n";
+  const std::string created = table + "0,get,,,1,2\n0,cas,1,0,3,4\n";
+  expect_each({
+      {"a number", "", deleted + "1,get,-1,,5,6\n", 254, "--field value=value:-1=MEANING"},
+      {"a string", "", deleted + "1,get,(nil),,5,6\n", 254, "--field 'value=value:(nil)=MEANING'"},
+      {"it does", "--field value=value:-1=absent", deleted + "1,get,-1,,5,6\n", 0, "VALID"},
+      {"it does not", "--field value=value:-1=ok", deleted + "1,get,-1,,5,6\n", 1, "unexpected value"},
+      {"a lost write", "--field value=value:-1=absent", deleted + "0,put,2,,5,6\n1,get,-1,,7,8\n", 1, "get of nil"},
+      {"an initial value", "", table + "1,get,0,,1,2\n0,put,1,,3,4\n1,get,0,,5,6\n", 1, "stale read"},
+      {"a cas that creates its key", "", created, 254, "--field expected=expected:0=MEANING"},
+      {"that cas, declared", "--field expected=expected:0=absent", created, 0, "VALID"},
+  });
+}
+
+TEST_F(OrdealCheck, ChecksWhatAFailedOperationObserved) {
+  const std::string put = "client,op,value,expected,result,status,start,end\n0,put,a,,,ok,1,2\n";
+  expect_each({
+      {"a delete misses the key", "", put + "1,delete,,,,not_found,3,4\n", 1, "read of nil"},
+      {"a second delete misses it", "", put + "1,delete,,,,ok,3,4\n1,delete,,,,not_found,5,6\n", 0, "VALID"},
+      {"a cas misses the key", "", put + "1,cas,b,z,,not_found,3,4\n", 1, "read of nil"},
+      {"a cas sees another value", "", put + "1,cas,b,z,,mismatch,3,4\n", 0, "VALID"},
+      {"and returns it", "", put + "1,cas,b,z,old,mismatch,3,4\n", 254, "result=result:old=MEANING"},
+      {"a read failed", "", put + "1,get,,,,failed,3,4\n", 254, "outcome=status:failed=MEANING"},
+      {"a write failed", "", put + "0,put,b,,,failed,3,4\n1,get,a,,,ok,5,6\n", 0, "VALID"},
+      {"and took effect", "", put + "0,put,b,,,failed,3,4\n1,get,b,,,ok,5,6\n", 254, "outcome=status:failed=MEANING"},
+      {"an error that mentions a timeout", "",
+       "client,op,value,error,start,end\n0,put,a,,1,2\n1,get,,no key timeout_1,3,4\n", 254, "no key timeout_1=MEANING"},
+      {"data in a flag", "", R"({"client":0,"op":"put","value":"a","result":{"Ok":null},"start":1,"end":2}
+                                {"client":0,"op":"get","result":{"Ok":"a"},"start":3,"end":4})",
+       254, "--field ROLE=result.Ok"},
+      {"writes without values", "--field op=in:-=read,a=write", "client,in,output,start,end\n0,a,,1,2\n0,-,a,3,4\n",
+       254, "no field has the role value"},
+  });
+}
+
+TEST_F(OrdealCheck, KeepsTheOrderOfOneClientWhenItsClockIsCoarse) {
+  const std::string table = "client,op,value,start,end\n", writes = table + "0,put,a,1,2\n0,put,b,2,3\n";
+  expect_each({
+      {"its own stale read", "", writes + "0,get,a,3,4\n", 1, "stale read"},
+      {"its own fresh read", "", writes + "0,get,b,3,4\n", 0, "VALID"},
+      {"another client's read", "", writes + "1,get,a,3,4\n", 0, "VALID"},
+      {"a client with threads", "", writes + "0,get,a,3,4\n0,get,b,2,9\n", 0, "VALID"},
+      {"two named units", "", "client,op,value,start_ms,end_us\n0,put,a,1,2000\n", 254,
+       "a time in us in the field end_us"},
+      {"local times among others", "", table + "0,put,a,2026-03-01 12:00:01,2026-03-01T12:00:02Z\n", 254,
+       "with a zone"},
+      {"rounded times", "", table + "0,put,a,1.7E+18,1.7E+18\n1,get,a,1.7E+18,1.7E+18\n", 2, "all of them overlap"},
+      {"two units", "", table + "0,put,a,1,2000\n0,put,b,3,4000\n1,get,a,5,6000\n", 2, "all of them overlap"},
+  });
+}
+
 TEST_F(OrdealCheck, ShowsTheMappingAndAnOperationInItsQuestion) {
   const std::string log = R"({"client":0,"op":"put","value":"a","status":"OK","start":1,"end":2}
 {"client":1,"op":"get","seen":"a","status":"HIT","start":3,"end":4})";
   expect_each({{"the manual's example", "", log, 254,
                 R"(Mapping: client=client op=op value=value outcome=status start=start end=end )"
-                R"(Line 2: client=1 op="get" seen="a" status="HIT" start=3 end=4 Read as: client 1: get → ok, nil )"
+                R"(Line 2: client=1 op="get" seen="a" status="HIT" start=3 end=4 Read as: client 1: get → ? )"
                 R"(Left: the field seen, with values such as "a" "HIT" in the field status )"
                 R"(Settle it: --field ROLE=seen --field outcome=status:HIT=MEANING)"},
                {"its answer", "--field result=seen --field outcome=status:HIT=ok", log, 0, "VALID"},
@@ -279,7 +331,7 @@ TEST_F(OrdealCheck, ChecksTheVersionsOfVersionedPuts) {
       {"one version twice", "", porcupine({a, put("b", 0, "OK")}), 1, ""},
       {"a skipped version", "", porcupine({a, put("b", 2, "OK")}), 1, ""},
       {"a wrong version is read", "", porcupine({a, get("a", 2)}), 1, ""},
-      {"reads without versions", "", porcupine({a, get("a", 0)}), 0, ""},
+      {"reads without versions", "", porcupine({a, get("a", 0)}), 2, "no version for the value"},
       {"a matching version is rejected", "", porcupine({a, put("b", 1, "ErrVersion")}), 1, ""},
       {"an existing key is missing", "", porcupine({a, put("b", 1, "ErrNoKey")}), 1, ""},
       {"a key is not created", "", porcupine({put("b", 0, "ErrNoKey")}), 1, ""},

@@ -195,7 +195,7 @@ void write_speed(Page& page, const Results& results) {
   std::string text = fmt::format("p50 {}   p99 {}   max {}", duration_text(latencies.p50), duration_text(latencies.p99),
                                  duration_text(latencies.max));
   if (latencies.max.count() == 0) {
-    text = all_operations(results).ok == 0 ? "no operation succeeded" : "unknown: the history has no timestamps";
+    text = all_operations(results).ok == 0 ? "no operation succeeded" : "unknown: no timestamps in a known unit";
   }
   page.line(label("latency") + text);
   if (results.longest_stall.count() > 0) {
