@@ -70,14 +70,9 @@ bool is_refusal(const Event& event) {
          (event.f == "cas" || event.f == "acquire" || event.f == "lock");
 }
 
-// Of a cas: {old: 1, new: 2} as [1, 2].
-Value as_pair(const Value& value) {
-  const Value *expected = nullptr, *wanted = nullptr;
-  for (const char* name : {"expected", "old", "from"}) expected = expected == nullptr ? value.find(name) : expected;
-  for (const char* name : {"new", "to"}) wanted = wanted == nullptr ? value.find(name) : wanted;
-  const Map* map = value.get_if<Map>();
-  if (map == nullptr || map->size() != 2 || expected == nullptr || wanted == nullptr) return value;
-  return List{*expected, *wanted};
+// READ and Read are read.
+std::string canonical_function(std::string_view name) {
+  return !name.empty() && is_upper(name.front()) ? in_lower_case(name) : std::string(name);
 }
 
 }  // namespace
@@ -101,10 +96,6 @@ std::string_view name_of(EventType type) {
 
 EventField event_field_named(std::string_view name) {
   return static_cast<EventField>(place_of(name, field_names));
-}
-
-std::string canonical_function(std::string_view name) {
-  return !name.empty() && is_upper(name.front()) ? in_lower_case(name) : std::string(name);
 }
 
 bool is_irrelevant_field(std::string_view name, const IgnoredFields& ignored) {
@@ -178,7 +169,8 @@ Event EventBuilder::finish(const Cursor& cursor, std::size_t event_at, std::uint
     event_.f = canonical_function(without_colon(std::move(event_.f)));
     event_.value = without_colons(event_.value);
   }
-  if (event_.f == "cas") event_.value = as_pair(event_.value);
+  if (event_.f == "cas" && event_.type == EventType::invoke && event_.value.get_if<Map>() != nullptr)
+    reject_field(cursor, event_at, "a cas of " + in_words(event_.value), "[expected, new]");
   if (seeks_) event_.value = Map{{"seek-to-beginning", event_.value}};
   if (is_refusal(event_)) {
     event_.type = EventType::fail;

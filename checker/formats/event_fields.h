@@ -2,9 +2,8 @@
 //
 // Names and words may be in upper case ("TYPE":"INVOKE"), numbers may be texts, and texts may be keywords with their
 // colon (":invoke"), as some programs turn EDN into JSON. `client` is another name for process, and `op` for f. A cas
-// or an acquire that was answered with false did not succeed, also where it is called ok. {old, new} is [old, new]. A
-// time is a whole number of nanoseconds, and -1 and nil become 0. An index that is nil or
-// negative counts as missing; so does an index of 0 after other events.
+// or an acquire that was answered with false did not succeed, also where it is called ok. A time is a whole number of
+// nanoseconds; -1 and nil become 0. An index that is nil or negative counts as missing, as does a later index of 0.
 
 #pragma once
 
@@ -24,9 +23,6 @@ std::string_view name_of(EventType type);
 
 enum class EventField : std::uint8_t { index, time, process, client, type, f, op, key, value, node, error, seek, none };
 EventField event_field_named(std::string_view name);
-
-// The name under which models know a function: READ and Read are read.
-std::string canonical_function(std::string_view name);
 
 // Whether the value is a list of micro-operations, such as [["append", 1, 5], ["r", 2, nil]].
 bool is_transaction(const Value& value);

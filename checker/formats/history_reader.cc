@@ -4,12 +4,13 @@
 
 #include <algorithm>
 #include "checker/formats/foreign/etcd_report.h"
+#include "checker/formats/held_history.h"
 #include "checker/formats/jepsen/edn.h"
 #include "checker/formats/jepsen/edn_forms.h"
 #include "checker/formats/jepsen/jepsen_log.h"
 #include "checker/formats/jepsen/maelstrom_errors.h"
 #include "checker/formats/json/json_document.h"
-#include "checker/formats/json/json_lines.h"
+#include "checker/formats/json/json_lines_stream.h"
 #include "checker/formats/text/characters.h"
 #include "checker/formats/text/cursor.h"
 #include "checker/formats/text/text_format.h"
@@ -21,8 +22,11 @@ namespace {
 HistoryFile read_as(TextFormat format, std::string_view text, const std::string& file_name, ReadMemory memory,
                     const IgnoredFields& ignored) {
   switch (format) {
-    case TextFormat::json_lines:
-      return read_json_lines(text, file_name, ignored);
+    case TextFormat::json_lines: {
+      TextBytes bytes(text);
+      JsonLinesStream lines(bytes, file_name, PieceReader::default_size, memory, ignored);
+      return read_in_full(lines);
+    }
     case TextFormat::json_document:
       if (is_etcd_report(text, file_name, memory)) return read_etcd_report({{file_name, text}}, file_name, memory);
       return read_json_document(text, file_name, memory, ignored);
@@ -33,10 +37,7 @@ HistoryFile read_as(TextFormat format, std::string_view text, const std::string&
     case TextFormat::blank:
       break;
   }
-  return {.events = {},
-          .format = "JSON Lines",
-          .nil_reads_say_nothing = false,
-          .warnings = {fmt::format("{}: the file is empty", file_name)}};
+  return {.events = {}, .format = "JSON Lines", .warnings = {fmt::format("{}: the file is empty", file_name)}};
 }
 
 }  // namespace

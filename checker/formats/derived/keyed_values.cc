@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <unordered_map>
 #include <utility>
-#include <vector>
 
 #include "checker/formats/derived/derived_stream.h"
 #include "checker/formats/jepsen/edn_forms.h"
@@ -12,6 +12,10 @@ namespace ordeal::checker {
 namespace {
 
 constexpr std::size_t enough_events = 100'000;
+
+struct ValueForm {
+  bool has_keys = false, has_versions = false;
+};
 
 bool is_key(const Value& value) {
   return value.get_if<std::string>() != nullptr || value.get_if<std::int64_t>() != nullptr ||
@@ -71,12 +75,12 @@ class KeyedStream final : public DerivedStream {
 
   void rewind() override {
     DerivedStream::rewind();
-    keys_ = KeyedValues(form_);
+    called_.clear();
   }
 
   std::optional<Event> next_in_full() override {
     std::optional<Event> event = history_->next_in_full();
-    if (event && !keys_.take(*event)) {
+    if (event && !take(*event)) {
       throw FormatError(fmt::format(
           "{}: event {}: found process {}'s {} invoked with {}; expected {} as in the other invocations; if the values "
           "contain no keys, pass --keyed no",
@@ -87,16 +91,16 @@ class KeyedStream final : public DerivedStream {
 
  private:
   HistoryStatistics read_statistics() override { return history_->statistics(); }
+  bool take(Event& event);
 
   std::unique_ptr<HistoryStream> history_;
   ValueForm form_;
   std::string file_name_, format_;
-  KeyedValues keys_{form_};
+  std::unordered_map<Process, std::string> called_;  // the key of each process's open call
 };
 
-}  // namespace
-
-bool KeyedValues::take(Event& event) {
+// Removes the key and the version from the value. False: the call does not have this form.
+bool KeyedStream::take(Event& event) {
   if (event.process == nemesis_process) return true;
   const bool is_call = event.type == EventType::invoke;
   if (form_.has_keys) {
@@ -137,6 +141,8 @@ ValueForm value_form(HistoryStream& history) {
   });
   return {.has_keys = all.has_keys && shown.has_keys, .has_versions = all.has_versions && shown.has_versions};
 }
+
+}  // namespace
 
 std::unique_ptr<HistoryStream> with_keys(std::unique_ptr<HistoryStream> history, Keyed keyed, std::string file_name) {
   if (keyed == Keyed::no) return history;

@@ -13,37 +13,15 @@
 
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <string>
-#include <unordered_map>
 
-#include "checker/event.h"
 #include "checker/formats/history_stream.h"
 
 namespace ordeal::checker {
 
-struct ValueForm {
-  bool has_keys = false, has_versions = false;
-};
-
-// Judges by the first events, at most a hundred thousand. Rewinds before and after.
-ValueForm value_form(HistoryStream& history);
-
-// Removes keys and versions from the values, event by event.
-class KeyedValues {
- public:
-  explicit KeyedValues(ValueForm form) : form_(form) {}
-  // False: the call does not have this form, and is left unchanged. A completion without a key gets that of its call.
-  bool take(Event& event);
-
- private:
-  ValueForm form_;
-  std::unordered_map<Process, std::string> called_;  // the key of each process' open call
-};
-
-// The same history with its keys, if `keyed` or its values show that it has any. Needs no more memory than `history`
-// does. Reading throws FormatError if a call has no key.
+// The same history with its keys, if `keyed` or the values of its first events show that it has any. Needs no more
+// memory than `history` does. Reading throws FormatError if a call has no key.
 std::unique_ptr<HistoryStream> with_keys(std::unique_ptr<HistoryStream> history, Keyed keyed, std::string file_name);
 
 }  // namespace ordeal::checker

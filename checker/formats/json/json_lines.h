@@ -29,6 +29,4 @@ Event parse_json_line(Cursor& cursor, std::uint64_t next_index, const IgnoredFie
 // The warning for a last line that was cut short and is left out.
 std::string cut_line_warning(const FormatError& error, std::size_t line, std::size_t events);
 
-HistoryFile read_json_lines(std::string_view text, const std::string& file_name, const IgnoredFields& ignored = {});
-
 }  // namespace ordeal::checker

@@ -9,6 +9,7 @@
 
 #include "checker/formats/json/json_lines.h"
 #include "checker/testing/awkward_events.h"
+#include "checker/testing/whole_json_lines.h"
 
 namespace ordeal::checker {
 namespace {

@@ -13,6 +13,7 @@
 #include "checker/formats/text/text_format.h"
 #include "checker/fuzz/readers/counted_memory.h"
 #include "checker/fuzz/readers/outcome.h"
+#include "checker/testing/whole_json_lines.h"
 
 using namespace ordeal::checker;
 
