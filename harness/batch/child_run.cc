@@ -57,7 +57,7 @@ int run_as_child(RunOptions options) {
     if (exists(directory.history()) || exists(directory.results()))
       throw ConfigError(fmt::format("{}: this test has already run; use `ordeal replay`", directory.path().string()));
     Test test = read_test(directory, ask_adapter);
-    test.build = target_binary(test.build, test.target.target);
+    test.build = target_binary(test.build, test.target.target, /*is_stored=*/true);
     return run_test(test, options).exit_code;
   });
   if (const Failure failure = last_failure(); !failure.message.empty()) fmt::print("{}", to_json_line(failure));

@@ -29,7 +29,7 @@ ordeal_test(ordeal_test
     tests/etcd_test.cc tests/evidence_test.cc tests/global_flags_test.cc tests/interruption_test.cc
     tests/leader_only_test.cc tests/maelstrom_test.cc tests/ordeal_test.cc tests/released_test.cc
     tests/broken_servers_test.cc tests/next_command_test.cc tests/topology_test.cc
-    tests/scenario_command_test.cc tests/targets_command_test.cc tests/upstream_test.cc
+    tests/scenario_command_test.cc tests/targets_command_test.cc tests/upstream_test.cc tests/versions_test.cc
   DEFINE TEST_ADAPTER="${PROJECT_SOURCE_DIR}/harness/cluster/testdata/adapter.py"
     TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata" RELEASED="${CMAKE_CURRENT_SOURCE_DIR}/testdata/released"
   LINK harness_campaign LABELS cluster RUNS ordeal raftd)

@@ -17,6 +17,7 @@
 #include "harness/spec/script/scenario.h"
 #include "harness/spec/target/capabilities.h"
 #include "nemesis/plan/schedule.h"
+#include "os/log.h"
 #include "simulator/supervisor/simulate.h"
 
 namespace ordeal::harness {
@@ -55,6 +56,15 @@ std::set<std::string> nodes_named_by(const nemesis::ScheduledFault& fault) {
   return nodes;
 }
 
+// The name of a chosen knob whose arguments depend on the version; empty: none.
+std::string knob_with_since(const Plan& plan, const Target& target) {
+  for (const auto& [knob, choices] : target.knobs) {
+    const auto chosen = plan.knobs.contains(knob) ? choices.find(plan.knobs.at(knob)) : choices.end();
+    if (chosen != choices.end() && !chosen->second.since.empty()) return knob + "." + chosen->first;
+  }
+  return "";
+}
+
 }  // namespace
 
 NodeSetup setup_for(const script::Script& script, const Target& target, const std::filesystem::path& binary) {
@@ -62,6 +72,10 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
   const nemesis::NemesisSpec faults = possible_faults(script);
   NodeSetup setup{.binaries = {binary}, .arguments = script.arguments, .join_arguments = script.join_arguments};
   setup.version = version_of(target, binary);
+  const std::string knob = knob_with_since(script.settings, target);
+  if (!knob.empty() && !is_version(setup.version))
+    os::log_warning("the version of {} is unknown, so knobs.{} ignores `since`; check `version`", binary.native(),
+                    knob);
   if (tests_listed_group(target) && !script::addresses_all_nodes(script, target))
     setup.group_size = script.settings.nodes;
   for (const Mechanism mechanism : {Mechanism::clocks, Mechanism::disks, Mechanism::packets, Mechanism::reads}) {
@@ -71,15 +85,22 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
   if (!includes<nemesis::UpgradeSpec>(faults)) return setup;
   const std::string& name = target.upgrade.value().binary;
   if (target.image) load_upgrade_image(binary, target);  // so that it is not unpacked in the middle of the run
-  if (target.image || name.empty() || name == target.binary) return setup;
-  const auto other = find_binary(name, binary.parent_path());
+  std::optional<std::filesystem::path> other = binary;
+  if (!name.empty() && (target.image || name != target.binary))
+    other = target.image ? name : find_binary(name, binary.parent_path());
   if (!other) {
     throw ConfigError(fmt::format(
         "target {}: upgrade.binary: \"{}\" was not found next to {} or on PATH; install it or specify its path",
         target.name, name, binary.native()));
   }
-  setup.binaries.insert(setup.binaries.begin(), *other);
-  return setup;
+  if (other != binary) setup.binaries.insert(setup.binaries.begin(), *other);
+  setup.other_version = require_other_version(target, *other);
+  // With the arguments of the wrong version, a correct server would exit in the middle of the run.
+  if (knob.empty() || !is_version(setup.version) || is_version(setup.other_version)) return setup;
+  throw ConfigError(
+      fmt::format("target {}: knobs.{} has `since`, but the version of `upgrade` is unknown; name its program in "
+                  "upgrade.binary, use ${{binary}} in the commands, and check that version.pattern matches its output",
+                  target.name, knob));
 }
 
 void require_schedule_of(const Plan& plan, const nemesis::Schedule& schedule, const std::string& file) {

@@ -14,7 +14,8 @@
 
 namespace ordeal::harness {
 
-// What the script's faults and triggers need. Throws ConfigError if it upgrades to a program that is not installed.
+// What the script's faults and triggers need. Throws ConfigError if it upgrades to a program that is not installed, is
+// too old, or has an unknown version on which a knob depends.
 NodeSetup setup_for(const script::Script& script, const Target& target, const std::filesystem::path& binary);
 
 // Throws ConfigError, naming `file`, if the schedule does not belong to this plan: it strikes nodes that the plan does

@@ -21,7 +21,6 @@
 #include "harness/cluster/hosts/hosted_nodes.h"
 #include "harness/cluster/leader/leader_tracker.h"
 #include "harness/cluster/nodes/bring_up.h"
-#include "harness/cluster/nodes/start_log.h"
 #include "harness/cluster/probes/packet_recorder.h"
 #include "harness/cluster/probes/run_sampler.h"
 #include "harness/record/directory/coverage_environment.h"
@@ -328,7 +327,6 @@ void ClusterSession::stop() {
   }
   if (sampler_) sampler_->finish();
   if (sampler_ && checks_need_samples()) write_file(options_.folder.path() / samples_file, sampler_->finish().to_csv());
-  add_versions_to_starts(options_.folder.path(), options_.target, options_.binary, options_.origin.build.version);
   rethrow_failures();
 }
 

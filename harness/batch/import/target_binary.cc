@@ -26,14 +26,10 @@ std::string why_missing(const Target& target) {
   return fmt::format("target {}: the binary \"{}\" {}; {}", target.name, target.binary, where, cure);
 }
 
-}  // namespace
-
-std::filesystem::path target_binary(const std::string& instead, const Target& target) {
-  test_commands(target);  // a mistake in them is a usage error too
+std::filesystem::path find_build(const std::string& instead, const Target& target) {
   if (target.image) {
     std::filesystem::path image = std::filesystem::absolute(instead.empty() ? target.binary : instead);
     load_image(image, *target.image);
-    if (instead.empty()) require_version(target, image);
     return image;
   }
   if (!instead.empty()) {
@@ -47,8 +43,17 @@ std::filesystem::path target_binary(const std::string& instead, const Target& ta
   }
   const auto binary = find_binary(target.binary, program_file().parent_path());
   if (!binary) throw ConfigError(why_missing(target));
-  require_version(target, *binary);
   return *binary;
+}
+
+}  // namespace
+
+std::filesystem::path target_binary(const std::string& instead, const Target& target, bool is_stored) {
+  test_commands(target);  // a mistake in them is a usage error too
+  std::filesystem::path build = find_build(instead, target);
+  // --binary may name a wrapper or a development build, which prints no version.
+  if (instead.empty() || !is_stored) require_version(target, build, /*may_be_unknown=*/!instead.empty());
+  return build;
 }
 
 }  // namespace ordeal::harness

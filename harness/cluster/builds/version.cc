@@ -5,9 +5,10 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "harness/cluster/builds/build_files.h"
 #include "harness/cluster/builds/container.h"
@@ -25,13 +26,14 @@ namespace {
 
 constexpr std::chrono::seconds answers_within{20};  // a Java virtual machine may take a while to start
 
-// Removes the first part of the version and returns it as a number; 0 if it is missing.
-std::uint64_t take_part(std::string_view& version) {
-  const std::string_view part = version.substr(0, version.find('.'));
-  version.remove_prefix(std::min(part.size() + 1, version.size()));
-  std::uint64_t number = 0;
-  std::from_chars(part.data(), part.data() + part.size(), number);
-  return number;
+// "kv2 v3.5.1-rc.2" -> 3, 5, 1. A name may contain digits, so a number with dots has priority. Empty: there is none.
+std::vector<std::uint64_t> numbers_of(std::string_view printed) {
+  const re2::StringPiece text(printed.data(), printed.size());
+  re2::StringPiece version;
+  if (!RE2::PartialMatch(text, R"((\d+(?:\.\d+)+))", &version)) RE2::PartialMatch(text, R"(\b[vV]?(\d+))", &version);
+  std::vector<std::uint64_t> numbers;
+  for (std::uint64_t number = 0; RE2::FindAndConsume(&version, R"((\d+))", &number);) numbers.push_back(number);
+  return numbers;
 }
 
 // A container without the files of a node.
@@ -98,26 +100,46 @@ ReportedVersion ask_version(const Target& target, const std::filesystem::path& b
                                  printable_answer(answer.body, 200))};
 }
 
-}  // namespace
-
-bool is_older(std::string_view version, std::string_view than) {
-  while (!version.empty() || !than.empty()) {
-    const std::uint64_t one = take_part(version), other = take_part(than);
-    if (one != other) return one < other;
-  }
-  return false;
+[[noreturn]] void reject_build(const Target& target, const std::string& why) {
+  throw ConfigError(fmt::format("target {}: {}; {}", target.name, why,
+                                target.install_hint.empty() ? "install a newer version" : target.install_hint));
 }
 
-void require_version(const Target& target, const std::filesystem::path& binary) {
-  if (!target.version) return;
-  ReportedVersion reported = ask_version(target, binary);
-  if (reported.why_not.empty() && is_older(reported.version, target.version->at_least)) {
-    reported.why_not = fmt::format("version {} is installed, but the target file requires {} or newer",
-                                   reported.version, target.version->at_least);
-  }
-  if (reported.why_not.empty()) return;
-  throw ConfigError(fmt::format("target {}: {}; {}", target.name, reported.why_not,
-                                target.install_hint.empty() ? "install a newer version" : target.install_hint));
+}  // namespace
+
+bool is_version(std::string_view printed) {
+  return !numbers_of(printed).empty();
+}
+
+bool is_older(std::string_view version, std::string_view than) {
+  std::vector<std::uint64_t> ours = numbers_of(version), theirs = numbers_of(than);
+  ours.resize(theirs.size());  // a missing number is 0, and a further one cannot make it older
+  return ours < theirs;
+}
+
+std::string require_version(const Target& target, const std::filesystem::path& binary, bool may_be_unknown) {
+  if (!target.version) return "";
+  const auto [version, why_not] = ask_version(target, binary);
+  if (may_be_unknown && !is_version(version)) return version;
+  if (!why_not.empty()) reject_build(target, why_not);
+  if (!is_older(version, target.version->at_least)) return version;
+  reject_build(target, fmt::format("{}: version {} is installed, but the target file requires {} or newer",
+                                   binary.native(), version, target.version->at_least));
+}
+
+std::string require_other_version(Target target, const std::filesystem::path& binary) {
+  if (!target.version) return "";
+  const OtherVersion other = std::exchange(target.upgrade, std::nullopt).value();
+  const auto names_binary = [](const std::string& word) { return word.find("${binary}") != std::string::npos; };
+  const auto is_replaced = [&](const std::string& word) {
+    return std::ranges::count(target.command, word) > 0 && std::ranges::count(other.command, word) == 0;
+  };
+  const std::vector<std::string>& probe = target.version->command;
+  if (!other.command.empty() && std::ranges::any_of(probe, is_replaced)) return "";
+  if (!other.image && !other.binary.empty() && std::ranges::none_of(probe, names_binary)) return "";
+  target.name += ": upgrade";
+  target.image = other.image;
+  return require_version(target, binary, /*may_be_unknown=*/true);
 }
 
 std::string version_of(const Target& target, const std::filesystem::path& binary) {

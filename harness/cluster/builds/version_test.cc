@@ -6,6 +6,7 @@
 
 #include "harness/cluster/builds/build_files.h"
 #include "harness/cluster/hosts/node_setup.h"
+#include "harness/cluster/nodes/node_description.h"
 #include "harness/record/testing/temporary_directory.h"
 #include "harness/spec/testing/refusal.h"
 
@@ -27,6 +28,19 @@ TEST(Version, IsComparedPartByPart) {
                           {"3.10.2", "3.9.11", false},
                           {"2", "3.0", true},
                           {"3.4.23-rc1", "3.4.23", false},
+                          {"2.0-rc.5", "2.0.1", true},
+                          {"2.0+build5", "2.0.1", true},
+                          {"2.0+build5", "2", false},
+                          {"v2.0", "1", false},
+                          {"V7", "v8", true},
+                          {"1.9", "v1.10", true},
+                          {"etcd Version: 3.5.1", "3.5.1", false},
+                          {"nats-server: v2.10.4", "2.9", false},
+                          {"kv-2.1.0-rc1", "2.1", false},
+                          {"kv-2.1.0-rc1", "2.1.1", true},
+                          {"s3-gateway_2.1", "3", true},
+                          {"kv9 release-7", "7", false},
+                          {"kv9 release-7", "8", true},
                           {"", "0.1", true}}) {
     EXPECT_EQ(is_older(one.version, one.than), one.older) << one.version << " " << one.than;
   }
@@ -44,11 +58,13 @@ std::string refusal(const std::string& script, const std::string& at_least) {
 TEST(Version, ThatIsNewEnoughIsAccepted) {
   EXPECT_EQ(refusal("echo fake version 1.10.2", "1.9"), "accepted");
   EXPECT_EQ(refusal("echo fake version 1.9 >&2", "1.9"), "accepted");
+  EXPECT_EQ(refusal("echo fake version v2.0", "1"), "accepted");
 }
 
 TEST(Version, ThatIsOlderIsRefusedWithWhatToDo) {
   EXPECT_EQ(refusal("echo fake version 1.8.7", "1.9"),
-            "target fake: version 1.8.7 is installed, but the target file requires 1.9 or newer; apt-get install fake");
+            "target fake: /bin/sh: version 1.8.7 is installed, but the target file requires 1.9 or newer; apt-get "
+            "install fake");
 }
 
 TEST(Version, AndTheChecksumOfTheProgramNameItsBuild) {
@@ -108,6 +124,50 @@ TEST(Version, SelectsTheSpellingOfAKnob) {
   for (const auto& [version, flag] :
        {std::pair("", "--old"), {"3.5.30", "--old"}, {"3.6.0", "--new"}, {"4", "--newest"}})
     EXPECT_EQ(with_setup(target, plan, {.version = version}).command, std::vector<std::string>{flag}) << version;
+}
+
+TEST(Version, OfTheUpgradeSelectsItsOwnSpellingAlsoOnAHost) {
+  using Arguments = std::vector<std::string>;
+  Target target;
+  target.command = {"kv"};
+  target.knobs["size"]["small"] = {.environment = {{"SIZE", "1"}}, .since = {{"0", {"--old"}}, {"v2", {"--new"}}}};
+  Plan plan;
+  plan.knobs = {{"size", "small"}};
+  const struct {
+    const char *version, *other_version;
+    Arguments replacement, own, other;
+  } table[] = {{"v1.0", "v2.0", {}, {"kv", "--old"}, {"kv", "--new", "--more"}},
+               {"2.1", "0.9", {}, {"kv", "--new"}, {"kv", "--old", "--more"}},
+               {"1", "2", {"newer"}, {"kv", "--old"}, {"newer", "--new", "--more"}}};
+  for (const auto& row : table) {
+    target.upgrade = OtherVersion{.binary = {}, .command = row.replacement, .words = {"--more"}};
+    const NodeSetup sent =
+        node_setup_of(to_json(NodeSetup{.version = row.version, .other_version = row.other_version}));
+    const Target own = with_setup(target, plan, sent), other = other_version_of(own);
+    EXPECT_EQ(own.command, row.own);
+    EXPECT_EQ(other.command, row.other);
+    EXPECT_EQ(other.environment.at("SIZE"), "1");
+    EXPECT_EQ(other.running_version, row.other_version);
+  }
+}
+
+TEST(Version, OfTheUpgradeIsUnknownIfTheProbeWouldDescribeTheOriginal) {
+  const struct {
+    std::vector<std::string> probe;
+    OtherVersion other;
+    const char* version;
+  } table[] = {{{"${binary}", "2.0"}, {.binary = "echo"}, "2.0"},
+               {{"${binary}", "2.0"}, {.binary = "", .command = {"${binary}", "--new"}}, "2.0"},
+               {{"${binary}", "2.0"}, {.binary = "", .command = {"other", "kv-1.0.jar"}}, ""},
+               {{"${binary}", "kv-1.0.jar"}, {.binary = "", .command = {"${binary}", "kv-2.0.jar"}}, ""},
+               {{"echo", "2.0"}, {.binary = "other"}, ""}};
+  Target target;
+  target.command = {"${binary}", "kv-1.0.jar"};
+  for (const auto& row : table) {
+    target.version = VersionProbe{row.probe, R"((\S+))", "1"};
+    target.upgrade = row.other;
+    EXPECT_EQ(require_other_version(target, "/bin/echo"), row.version) << &row - table;
+  }
 }
 
 }  // namespace

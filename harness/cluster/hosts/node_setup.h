@@ -19,11 +19,11 @@ struct NodeSetup {
   bool uses_firewall = false;           // which needs root on a host
   std::vector<std::string> binaries{};  // the target's other version, if the run upgrades to one, and then its own
   std::vector<std::string> arguments{}, join_arguments{};
-  int group_size = 0;     // of the listed groups; 0: their default
-  std::string version{};  // of the target; empty: it declares no `version`
+  int group_size = 0;                      // of the listed groups; 0: their default
+  std::string version{}, other_version{};  // of the target and of its `upgrade`; empty: unknown
 };
 
-// The target with the setup's arguments and the plan's knobs in its commands.
+// The target with the setup's arguments and the plan's knobs in its commands, as each version spells them.
 Target with_setup(Target target, const Plan& plan, const NodeSetup& setup);
 
 boost::json::value to_json(const NodeSetup& setup);

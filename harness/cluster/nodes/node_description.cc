@@ -71,6 +71,7 @@ Target target_of_node(Target target, const NodeVariables& node, const JoinedRole
 Target other_version_of(const Target& target) {
   Target other = target;
   const OtherVersion& version = *target.upgrade;
+  other.running_version = version.running_version;
   if (!version.binary.empty()) other.binary = version.binary;
   if (!version.command.empty()) other.command = version.command;
   other.command.insert(other.command.end(), version.words.begin(), version.words.end());

@@ -4,7 +4,6 @@
 #include <fstream>
 #include <utility>
 
-#include "harness/cluster/builds/version.h"
 #include "harness/cluster/nodes/node_description.h"
 #include "harness/record/redaction/printable.h"
 #include "harness/record/redaction/secrets.h"
@@ -51,20 +50,12 @@ std::string configuration_text(const fs::path& path) {
   return printable_lines(without_middle(without_credentials(text), kept_bytes));
 }
 
-// Empty if the probe might describe the original program instead.
-std::string version_after_upgrade(const Target& target, const fs::path& binary) {
-  if (!target.version || !target.upgrade || target.image || !target.upgrade->command.empty()) return "";
-  if (std::ranges::count(target.version->command, std::string("${binary}")) == 0) return "";
-  const Target other = other_version_of(target);
-  return build_of(other, find_executable(target, other.binary, binary)).version;
-}
-
 }  // namespace
 
 NodeStart describe_start(const Target& target, const NodeVariables& variables,
                          const std::vector<std::string>& command) {
   constexpr std::size_t max_files = 16;
-  NodeStart start{.node = variables.node};
+  NodeStart start{.node = variables.node, .version = target.running_version};
   const auto environment = environment_of(target, variables);
   add_credentials(credentials_of_command(command));
   for (const auto& [name, value] : environment) add_credentials(credentials_of_setting(name, value));
@@ -87,20 +78,6 @@ void StartLog::add(NodeStart start, std::chrono::nanoseconds time, bool upgraded
   if (std::exchange(previous_, start) == start || ++written_ > max_starts) return;
   start.time = time;
   os::open_file(file_, O_WRONLY | O_CREAT | O_APPEND).write_all(to_json_line(start));
-}
-
-void add_versions_to_starts(const fs::path& run, const Target& target, const fs::path& binary,
-                            const std::string& version) {
-  std::vector<NodeStart> starts = load_starts(run);
-  const std::string upgraded =
-      std::ranges::any_of(starts, &NodeStart::upgraded) ? version_after_upgrade(target, binary) : "";
-  std::map<std::string, std::string> lines;
-  for (NodeStart& start : starts) {
-    start.version = start.upgraded ? upgraded : version;
-    lines[start.node] += to_json_line(start);
-  }
-  for (const auto& [node, text] : lines)
-    os::open_file(run / "nodes" / node / starts_file, O_WRONLY | O_TRUNC | O_NOFOLLOW).write_all(text);
 }
 
 std::vector<NodeStart> load_starts(const fs::path& run) {

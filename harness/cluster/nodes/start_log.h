@@ -14,8 +14,8 @@
 namespace ordeal::harness {
 
 // Reads the configuration files as they are now: those that the target writes or mounts, and those that `command` names
-// and that have a typical extension. Adds the credentials that it finds to the secrets of the process. Sets neither
-// time nor version. Any thread.
+// and that have a typical extension. Adds the credentials that it finds to the secrets of the process. Does not set
+// the time. Any thread.
 NodeStart describe_start(const Target& target, const NodeVariables& variables, const std::vector<std::string>& command);
 
 // One thread at a time.
@@ -31,11 +31,6 @@ class StartLog {
   NodeStart previous_;  // without its time
   int written_ = 0;
 };
-
-// Call it when the nodes have stopped. A version probe may take seconds, which would delay a restart. `version` is that
-// of `binary`.
-void add_versions_to_starts(const std::filesystem::path& run, const Target& target, const std::filesystem::path& binary,
-                            const std::string& version);
 
 // Of all nodes, in the order of time. Any thread.
 std::vector<NodeStart> load_starts(const std::filesystem::path& run);

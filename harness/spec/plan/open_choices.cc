@@ -229,12 +229,8 @@ Target with_knobs(Target target, const Plan& plan, const std::string& plan_file)
       throw ConfigError(fmt::format("{}: knobs.{}: target {} has no choice \"{}\" for this knob; {}", plan_file, knob,
                                     target.name, choice, suggestion(choice, keys_of(known->second))));
     }
-    const auto add_to = [&](std::vector<std::string>& command) {
-      command.insert(command.end(), words->second.arguments.begin(), words->second.arguments.end());
-    };
     for (const auto& [name, value] : words->second.environment) target.environment[name] = value;
-    add_to(target.command);
-    if (target.upgrade && !target.upgrade->command.empty()) add_to(target.upgrade->command);
+    target.command.insert(target.command.end(), words->second.arguments.begin(), words->second.arguments.end());
   }
   return target;
 }

@@ -170,15 +170,6 @@ TEST(WithKnobs, AChoiceCanOverrideTheEnvironment) {
               ElementsAre(testing::Pair("KEPT", "1"), testing::Pair("SIZE", "1")));
 }
 
-TEST(WithKnobs, BothVersionsOfATargetTakeTheChosenWords) {
-  Plan plan = parse_plan("name: x\nknobs: {pace: fast}\n", "x.yaml", {});
-  Target target = target_with_knobs();
-  target.upgrade = OtherVersion{.binary = {}, .command = {"newer"}, .words = {"--new"}};
-  const Target chosen = with_knobs(target, plan, "x.yaml");
-  EXPECT_THAT(chosen.command, ElementsAre("full", "--tick=1ms"));
-  EXPECT_THAT(chosen.upgrade->command, ElementsAre("newer", "--tick=1ms"));
-}
-
 TEST(DrawOpenChoices, AKnobThatThePlanSetsIsLeftAlone) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     Plan plan = swarm_plan(seed);

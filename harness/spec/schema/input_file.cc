@@ -41,6 +41,8 @@ std::string cure_for_missing(const fs::path& file, const std::string& what) {
                      example_of(what));
 }
 
+}  // namespace
+
 bool is_in_run_directory(const fs::path& file) {
   const auto has = [&](const char* name) {
     std::error_code ignored;
@@ -48,8 +50,6 @@ bool is_in_run_directory(const fs::path& file) {
   };
   return has("plan.yaml") && has("target.yaml") && (has("history.jsonl") || has("results.json"));
 }
-
-}  // namespace
 
 std::string read_input_file(const fs::path& file, const std::string& what) {
   const std::string shown = quotable_path(file);

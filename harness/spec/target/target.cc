@@ -72,8 +72,9 @@ void describe_node_file(Keys& keys, NodeFile& file) {
   keys.add("each-start", file.each_start, a_boolean(), "Write the file before every start, not only the first");
 }
 
-bool is_version(const std::string& text) {
-  return re2::RE2::FullMatch(text, R"(\d([\d.]*\d)?)");
+void require_version_syntax(const Setting& setting, const std::string& text) {
+  if (re2::RE2::FullMatch(text, R"([vV]?\d([\d.]*\d)?)")) return;
+  refuse(setting, fmt::format("invalid version \"{}\"; use numbers separated by dots, such as 3.4.1", quotable(text)));
 }
 
 void describe_version(Keys& keys, VersionProbe& version) {
@@ -85,8 +86,7 @@ void describe_version(Keys& keys, VersionProbe& version) {
                      "the pattern has no capture group; put parentheses around the version");
   const Given least =
       keys.add("at-least", version.at_least, a_string(), "Minimum supported version, such as 3.4", {.required = true});
-  if (least && !is_version(version.at_least))
-    refuse(*least, fmt::format("invalid version {}; use numbers separated by dots, such as 3.4.1", described(*least)));
+  if (least) require_version_syntax(*least, version.at_least);
 }
 
 // ${here} stands for the folder of the file that contains it. It is the only variable: one adapter serves all nodes.
@@ -139,16 +139,16 @@ void describe_knob_choice(Keys& keys, KnobChoice& choice) {
   if (const Given map = keys.add("environment", map_shape(a_string()), "Additional environment variables"))
     choice.environment = read_environment(*map);
   const Given since = keys.add("since", map_shape(list_shape(a_string(), true)),
-                               "Arguments that replace `extra-args`, by the first version that needs them");
+                               "Arguments that replace `extra-args`, by the first [version](#version) that needs them");
   if (!since) return;
   for (const Entry& entry : entries_of(*since, "specify versions and arguments, such as 3.6: [--snapshot=50]")) {
     const Setting arguments = setting_of(*since, entry);
-    if (!is_version(entry.key)) refuse(arguments, "invalid version; use numbers separated by dots, such as 3.4.1");
+    require_version_syntax(arguments, entry.key);
     choice.since[entry.key] = knob_words_of(arguments);
   }
 }
 
-Knobs knobs_of(const Setting& setting) {
+Knobs knobs_of(const Setting& setting, bool has_version) {
   constexpr std::string_view cure =
       "specify the choices and the arguments that each one adds, such as often: [--snapshot=50]";
   Knobs knobs;
@@ -156,6 +156,9 @@ Knobs knobs_of(const Setting& setting) {
     const Setting choices = setting_of(setting, knob);
     for (const Entry& choice : entries_of(choices, cure)) {
       const Setting value = setting_of(choices, choice);
+      if (const YamlNode* since = find(value.node, "since");
+          since && since->kind != YamlNode::Kind::null && !has_version)
+        refuse(value, "`since` needs the version of the server; add the key `version`, or use `extra-args` instead");
       knobs[knob.key][choice.key] = value.node.kind == YamlNode::Kind::map
                                         ? a_section<KnobChoice>(describe_knob_choice).read(value)
                                         : KnobChoice{knob_words_of(value)};
@@ -324,7 +327,7 @@ void describe_target(Keys& keys, Target& target) {
                    "[Alternate version](#upgrade) for the `upgrade` fault");
   const Shape choices = map_shape(list_shape(a_string(), true) | a_section<KnobChoice>(describe_knob_choice));
   if (const Given knobs = keys.add("knobs", map_shape(choices), "[Server settings](#knobs) that plans can vary"))
-    target.knobs = knobs_of(*knobs);
+    target.knobs = knobs_of(*knobs, target.version.has_value());
   if (const Given map =
           keys.add("activities", map_shape(a_string()), "Log lines that prove [what a node has done](#activities)")) {
     for (const Entry& entry :

@@ -51,6 +51,7 @@ struct OtherVersion {
   std::vector<std::string> words{};                  // added to the command
   std::map<std::string, std::string> environment{};  // added to that of the target
   std::optional<ImageSpec> image{};                  // set if the target has one
+  std::string running_version{};                     // as in Target
   bool operator==(const OtherVersion&) const = default;
 };
 
@@ -134,7 +135,8 @@ struct Target {
   std::optional<ImageSpec> image{};
   std::string directory{};  // the working directory of a node; empty: the default
   std::optional<VersionProbe> version{};
-  std::vector<std::string> command;                  // command[0] usually ${binary}
+  std::string running_version{};     // what that probe has printed; only during a run, and empty if it is unknown
+  std::vector<std::string> command;  // command[0] usually ${binary}
   std::vector<std::string> words_of_first{};         // added for the first node, which starts the cluster ...
   std::vector<std::string> words_of_others{};        // ... and for the nodes that join it
   std::map<std::string, std::string> environment{};  // added to that of the harness

@@ -71,6 +71,15 @@ struct Document {
   std::string source{};   // as in TargetFile
 };
 
+// A stored run may have `since` without `version`. It had no effect on that run.
+void drop_unused_since(Document& document) {
+  const auto knobs = std::ranges::find(document.root.entries, "knobs", &Entry::key);
+  if (knobs == document.root.entries.end() || find(document.root, "version") != nullptr) return;
+  for (Entry& knob : knobs->value.entries) {
+    for (Entry& choice : knob.value.entries) document.composed |= taken(choice.value, "since").has_value();
+  }
+}
+
 Document read_document(const std::string& name, const fs::path& config_directory, int bases);
 
 void extend(Document& document, const YamlNode& base_name, const fs::path& file, const fs::path& config_directory,
@@ -122,6 +131,7 @@ Document read_document(const std::string& name, const fs::path& config_directory
     document.composed = true;
   }
   if (const auto base = taken(document.root, "extends")) extend(document, *base, file, config_directory, bases);
+  if (is_in_run_directory(file)) drop_unused_since(document);
   if (const std::string group = target_and_group(name, config_directory).second; !group.empty()) {
     taken(document.root, "group");
     document.root.entries.push_back(

@@ -37,7 +37,7 @@ namespace fs = std::filesystem;
 fs::path replayed_binary(const std::string& instead, Target target) {
   target.install_hint.insert(0,
                              fmt::format("pass its path with --binary{}", target.install_hint.empty() ? "" : "; or "));
-  return target_binary(instead, target);
+  return target_binary(instead, target, /*is_stored=*/true);
 }
 
 // Prefers the program of the recorded run to the target's. Returns whether the build is the recorded one.
