@@ -108,7 +108,7 @@ asio::awaitable<void> NodeProcesses::kill_when_halted(Node& node) {
     for (const std::filesystem::path& log : outputs(node.name())) {
       for (const std::string& message : target_.halt_messages) {
         if (!tails.contains({log, message})) tails.try_emplace({log, message}, log, present_life(log));
-        if (!tails.at({log, message}).wrote(message)) continue;
+        if (!tails.at({log, message}).wrote({message})) continue;
         node.log.mark(fmt::format("killing {}, which has logged one of its halt-messages", node.name()));
         std::unique_lock lock(mutex_);
         node.has_halted = true;

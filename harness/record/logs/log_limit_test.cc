@@ -56,7 +56,7 @@ TEST_F(TrimmedLog, KeepsItsEndsItsAlarmsAndTheLinesBeforeACrash) {
   write("last line\n");
   EXPECT_LT(disk_bytes(), 1'500'000U);
   EXPECT_EQ(present_life(file_), second_life);
-  EXPECT_TRUE(LogTail(file_).wrote("last line"));
+  EXPECT_TRUE(LogTail(file_).wrote({"last line"}));
   const auto only_the_alarm = ::testing::ElementsAre(::testing::Field(&LogAlarm::text, "FATAL in the middle"));
   EXPECT_THAT(alarms(), only_the_alarm) << "the run directory of a killed harness";
   const std::string text = compacted();

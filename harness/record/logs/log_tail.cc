@@ -41,10 +41,11 @@ void read_new_lines(const std::filesystem::path& file, std::uint64_t& next, std:
 
 }  // namespace
 
-std::int64_t LogTail::count(std::string_view text) {
+std::int64_t LogTail::count(const std::vector<std::string>& texts) {
   std::int64_t found = 0;
   read_new_lines(file_, next_, begun_, [&](std::string_view line, std::uint64_t) {
-    if (!line.starts_with(harness_mark) && line.find(text) != std::string_view::npos) ++found;
+    const auto is_in_line = [&](const std::string& text) { return line.find(text) != std::string_view::npos; };
+    if (!line.starts_with(harness_mark) && std::ranges::any_of(texts, is_in_line)) ++found;
   });
   return found;
 }

@@ -7,6 +7,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace ordeal::harness {
 
@@ -15,10 +16,10 @@ class LogTail {
   // Starts at the byte `begin`. The file need not exist yet.
   explicit LogTail(std::filesystem::path file, std::uint64_t begin = 0) : file_(std::move(file)), next_(begin) {}
 
-  // How many lines that were not searched before contain `text`. Ignores lines of the harness and a line that is not
-  // complete yet.
-  std::int64_t count(std::string_view text);
-  bool wrote(std::string_view text) { return count(text) > 0; }
+  // How many lines that were not searched before contain one of `texts`. Ignores lines of the harness and a line that
+  // is not complete yet.
+  std::int64_t count(const std::vector<std::string>& texts);
+  bool wrote(const std::vector<std::string>& texts) { return count(texts) > 0; }
 
  private:
   std::filesystem::path file_;

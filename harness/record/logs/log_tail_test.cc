@@ -19,26 +19,31 @@ class LogTails : public ::testing::Test {
 
 TEST_F(LogTails, ALineCountsOnceAndOnlyWhenItIsWhole) {
   LogTail tail(file_);
-  EXPECT_FALSE(tail.wrote("leader")) << "the file is not there yet";
+  EXPECT_FALSE(tail.wrote({"leader"})) << "the file is not there yet";
   append("term 1: lea");
-  EXPECT_FALSE(tail.wrote("leader"));
+  EXPECT_FALSE(tail.wrote({"leader"}));
   append("der\nterm 2: follower\n");
-  EXPECT_TRUE(tail.wrote("leader"));
-  EXPECT_FALSE(tail.wrote("leader")) << "that line was seen before";
+  EXPECT_TRUE(tail.wrote({"leader"}));
+  EXPECT_FALSE(tail.wrote({"leader"})) << "that line was seen before";
   append("term 3: leader\n");
-  EXPECT_TRUE(tail.wrote("leader"));
+  EXPECT_TRUE(tail.wrote({"leader"}));
+}
+
+TEST_F(LogTails, ALineCountsOnceIfItContainsAnyOfTheTexts) {
+  append("cut a segment\nrolled over\nrolled over and cut\nidle\n");
+  EXPECT_EQ(LogTail(file_).count({"cut", "rolled"}), 3);
 }
 
 TEST_F(LogTails, WhatTheHarnessWroteIsNoLineOfTheNode) {
   append("--- ordeal: starting n1 as a leader\n");
-  EXPECT_FALSE(LogTail(file_).wrote("leader"));
+  EXPECT_FALSE(LogTail(file_).wrote({"leader"}));
 }
 
 TEST_F(LogTails, TheLinesOfAnEarlierLifeDoNotCount) {
   append("--- ordeal: starting n1\nterm 1: leader\n--- ordeal: n1 ended\n--- ordeal: starting n1\nterm 2: follower\n");
   LogTail tail(file_, present_life(file_));
-  EXPECT_FALSE(tail.wrote("leader"));
-  EXPECT_TRUE(LogTail(file_, present_life(file_)).wrote("follower"));
+  EXPECT_FALSE(tail.wrote({"leader"}));
+  EXPECT_TRUE(LogTail(file_, present_life(file_)).wrote({"follower"}));
 }
 
 }  // namespace

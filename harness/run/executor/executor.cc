@@ -314,12 +314,12 @@ Observation Executor::observe(const script::LogLine& line) {
   if (line.is_activity && line.text == snapshot_install_activity && startup_looks_like_installation_) {
     return {.lacking =
                 fmt::format("every node logged \"{}\" at its first start; give activities.{} a more specific text",
-                            target_.activities.at(line.text), line.text)};
+                            fmt::join(target_.activities.at(line.text), "\" or \""), line.text)};
   }
   for (const std::filesystem::path& log : environment_.cluster.outputs(node(line.node))) {
     const auto forced = line.is_activity ? forced_at_.find({line.text, log}) : forced_at_.end();
     LogTail tail(log, forced == forced_at_.end() ? present_life(log) : forced->second);
-    if (!tail.wrote(line.is_activity ? target_.activities.at(line.text) : line.text)) continue;
+    if (!tail.wrote(line.is_activity ? target_.activities.at(line.text) : std::vector{line.text})) continue;
     if (line.is_activity) seen_activities_.insert(line.text);
     return {.holds = true};
   }

@@ -55,7 +55,7 @@ struct LogLineSource final : EventSource {
 
   void poll() override {
     for (auto& [node, tail] : tails) {
-      const std::int64_t lines = tail.count(event_.text);
+      const std::int64_t lines = tail.count({event_.text});
       if (lines > 0 && places().contains(node) && (counts[node] += lines) >= event_.count) report(node);
     }
   }

@@ -29,7 +29,7 @@ constexpr Addition additions[]{
     {"members: {list: ..., add: ..., remove: ...}",
      [](Target& target) { target.members = target.members.value_or(MemberRequests()); }},
     {"activities: {snapshot-save: LOGGED TEXT, snapshot-install: LOGGED TEXT}",
-     [](Target& target) { target.activities.insert({{snapshot_save_activity, ""}, {snapshot_install_activity, ""}}); }},
+     [](Target& target) { target.activities.insert({{snapshot_save_activity, {}}, {snapshot_install_activity, {}}}); }},
     {"knobs: {snapshots: {usual: [], often: [FLAG=100]}}", [](Target& target) { target.knobs["snapshots"]["often"]; }},
     {"peer-port: PORT", [](Target& target) { target.peer_port = 1; }},
     {"metrics: /metrics",

@@ -328,11 +328,12 @@ void describe_target(Keys& keys, Target& target) {
   const Shape choices = map_shape(list_shape(a_string(), true) | a_section<KnobChoice>(describe_knob_choice));
   if (const Given knobs = keys.add("knobs", map_shape(choices), "[Server settings](#knobs) that plans can vary"))
     target.knobs = knobs_of(*knobs, target.version.has_value());
+  const auto texts = a_list(a_string(), "[saved snapshot, took a snapshot]", Items::one_or_list);
   if (const Given map =
-          keys.add("activities", map_shape(a_string()), "Log lines that prove [what a node has done](#activities)")) {
+          keys.add("activities", map_shape(texts), "Log lines that prove [what a node has done](#activities)")) {
     for (const Entry& entry :
          entries_of(*map, "specify names and logged texts, such as snapshot-install: applying snapshot"))
-      target.activities[entry.key] = text_of(setting_of(*map, entry));
+      target.activities[entry.key] = texts.read(setting_of(*map, entry));
   }
   keys.add("elects-within", target.elects_within, a_duration(),
            "[Time to recover](#timing) after a fault; [calibration](#calibration) may raise the default");

@@ -197,7 +197,8 @@ struct Target {
   std::optional<GroupsSpec> groups{};
   std::string group{};  // the name of the group under test; empty: there are no roles, or the seed chooses it
   std::map<std::string, ActionSpec> actions{};
-  std::map<std::string, std::string> activities{};  // by name, a text that a node logs whenever it performs one
+  // By name, the texts of which a node logs one whenever it performs the activity.
+  std::map<std::string, std::vector<std::string>> activities{};
   std::optional<TestSpec> test{};
   bool operator==(const Target&) const = default;
 };
