@@ -83,7 +83,7 @@ Action declare_targets(CLI::App& app) {
   });
   command->add_flag("--explain", flags->only_explain, "Only explain the target file; do not start a cluster");
   command->add_flag("--without-faults", flags->without_faults,
-                    "Test probes and operations, but neither faults nor deterministic mode");
+                    "Test probes and operations, but no faults, activities or deterministic mode");
   const std::string footer =
       "Example: ordeal targets check configs/targets/raftd.yaml\n"
       "\nExit codes:\n"

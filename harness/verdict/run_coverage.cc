@@ -83,15 +83,20 @@ RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan,
   return run;
 }
 
+std::uint64_t count_in_logs(const std::filesystem::path& run, const std::vector<std::string>& texts) {
+  std::int64_t lines = 0;
+  std::error_code no_nodes;
+  for (const std::filesystem::path& node : std::filesystem::directory_iterator(run / "nodes", no_nodes)) {
+    for (const char* file : {standard_output, standard_error}) lines += LogTail(node / file).count(texts);
+  }
+  return static_cast<std::uint64_t>(lines);
+}
+
 void add_activity_coverage(const Target& target, const std::filesystem::path& run, RunCoverage& coverage) {
   for (const auto& [activity, texts] : target.activities) {
     const std::string name = std::string(activity_point_prefix) + activity;
     CoveragePoint& point = coverage.situations.emplace_back(CoveragePoint{.name = name, .meaning = name});
-    std::error_code no_nodes;
-    for (const std::filesystem::path& node : std::filesystem::directory_iterator(run / "nodes", no_nodes)) {
-      for (const char* file : {standard_output, standard_error})
-        point.times += static_cast<std::uint64_t>(LogTail(node / file).count(texts));
-    }
+    point.times = count_in_logs(run, texts);
     if (point.times == 0) point.why_never = "no node logged it";
   }
 }

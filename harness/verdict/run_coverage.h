@@ -22,6 +22,8 @@ void count_failpoint_hits(const checker::Event& event, FailpointHits& hits);
 void add_failpoint_coverage(const FailpointHits& hits, RunCoverage& coverage);
 
 inline constexpr std::string_view activity_point_prefix = "activity: ";
+// The lines of all nodes of a run that contain one of the texts.
+std::uint64_t count_in_logs(const std::filesystem::path& run, const std::vector<std::string>& texts);
 // Counts the target's `activities` in the nodes' logs.
 void add_activity_coverage(const Target& target, const std::filesystem::path& run, RunCoverage& coverage);
 

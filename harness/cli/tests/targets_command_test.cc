@@ -63,10 +63,21 @@ TEST_F(TargetsCheck, FindsThatAllWorksThatTheFileOfRaftdSays) {
       {"ok     start        3 nodes ready after", "is the leader", "ok     status", "n3 (3)",
        "ok     register     cas [1, 3]: fail: mismatch", "ok     set          read", "ok     counter      read: ok 1",
        "ok     replication", "ok     delete", "ok     large value  wrote and read 1MiB", "ok     clock",
+       "ok     activity     snapshot-save", "ok     activity     snapshot-install",
        "ok     stop         all nodes exited within", " clock, ", "The target passed the tests that ran. Skipped "}))
       << ended.output;
   const std::string why_not = simulator::why_unavailable();
   EXPECT_TRUE(has_parts(ended.output, {why_not.empty() ? "Deterministic mode works" : why_not})) << ended.output;
+}
+
+TEST_F(TargetsCheck, ReportsOnlyAnActivityThatItCausedAndNeverSaw) {
+  const EndedProgram ended = check(raftd_but(R"(limits: {value-bytes: 1KiB}
+activities: {snapshot-save: wrote an image, snapshot-install: ~, purge: purged, start: [booted, recovered]}
+)"),
+                                   "1");
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+  EXPECT_THAT(ended.output, AllOf(HasSubstr("snapshot-save never seen: no node logged \"wrote an image\""),
+                                  HasSubstr("ok     activity     start"), Not(HasSubstr("purged"))));
 }
 
 TEST_F(TargetsCheck, NoticesThatTheNodesAreSeparateClusters) {

@@ -3,11 +3,16 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "harness/batch/import/test_importer.h"
 #include "harness/batch/run_batch.h"
 #include "harness/record/directory/simulation_file.h"
+#include "harness/run/measure_target.h"
+#include "harness/run/process/program.h"
 #include "harness/spec/target/capabilities.h"
 #include "harness/text/quantities.h"
+#include "harness/verdict/run_coverage.h"
 
 namespace ordeal::harness {
 namespace {
@@ -59,6 +64,25 @@ TargetTestResult check_test_commands(const TargetCheck& check) {
   };
   run_in_order({run}, note, batch);
   return result;
+}
+
+// No failure, because a correct text is missing too if the server needs more writes than a check can afford.
+void check_activities(const TargetCheck& check, const ReportTest& report) {
+  const auto& activities = check.target.activities;
+  const std::filesystem::path directory = check.folder / "activities";
+  if (std::ranges::any_of(sized_activities, [&](const char* name) { return activities.contains(name); }))
+    measure_target(load_target_file(check.file, config_directory()), check.binary, {}, directory);
+  for (const auto& [name, texts] : activities) {
+    const std::string quoted = fmt::format("\"{}\"", fmt::join(texts, "\" or \""));
+    if (count_in_logs(check.folder, texts) + count_in_logs(directory, texts) > 0) {
+      report({TestStatus::passed, "activity", fmt::format("{}: a node logged {}", name, quoted)});
+    } else if (std::ranges::count(sized_activities, name) > 0 || check.target.actions.contains(name)) {
+      report({TestStatus::skipped, name,
+              fmt::format("never seen: no node logged {}, although ordeal tried to cause it; compare activities.{} "
+                          "with the logs in {}",
+                          quoted, name, as_typed(check.folder))});
+    }
+  }
 }
 
 std::string check_determinism(const TargetCheck& check, std::chrono::seconds timeout) {

@@ -1,4 +1,4 @@
-// The tests of `ordeal targets check` that are whole runs of a short plan. Main thread only.
+// The tests of `ordeal targets check` that are whole runs. Main thread only.
 
 #pragma once
 
@@ -11,6 +11,8 @@
 namespace ordeal::harness {
 
 TargetTestResult check_test_commands(const TargetCheck& check);  // only for a target with `test`
+// Tries to cause the target's activities as a calibration does, and looks for their texts in all logs of the check.
+void check_activities(const TargetCheck& check, const ReportTest& report);
 // Compares two simulations, and returns a sentence for the user.
 std::string check_determinism(const TargetCheck& check, std::chrono::seconds timeout);
 

@@ -188,6 +188,7 @@ int check_target(const TargetCheck& check) {
   // A system that is slow in real time is slow in the simulator too.
   const auto timeout =
       std::max(std::chrono::seconds(30), 4 * std::chrono::ceil<std::chrono::seconds>(steady_clock::now() - began));
+  if (check.faults && sends_requests(check.target)) check_activities(check, print);
   if (check.faults) fmt::print("{}\n", for_terminal(check_determinism(check, timeout)));
   std::vector<std::string> skipped;
   std::istringstream labels(skipped_file.read_at(0, skipped_file.size()));
