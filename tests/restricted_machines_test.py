@@ -106,6 +106,14 @@ class Container(Restricted):
             self.target(**keys)
             self.expect(255, "scenario", test, "--isolation=optional", says="needs namespaces for.*" + says)
 
+    def test_a_self_contained_target_needs_no_consent_but_another_program_does(self):
+        test = self.scenario(write(1), READ)
+        self.target(**{"self-contained": True})
+        self.expect(0, "scenario", test, says="missing on this machine: network isolation")
+        self.expect(255, "scenario", test, RAFTD, "--binary=/bin/true", says="--isolation optional")
+        (self.root / "mine.yaml").write_text("extends: raftd\nbinary: /bin/true\n")
+        self.expect(255, "scenario", test, "--target=./mine.yaml", says="--isolation optional")
+
     def test_a_power_failure_and_a_delay_expose_only_a_broken_server(self):
         for trait, code in (None, 0), ("forgets", 1):
             self.build(trait)

@@ -143,9 +143,10 @@ constexpr GlobalFlag log_level_flag{"--log-level", "ORDEAL_LOG_LEVEL", "info",
 constexpr GlobalFlag firewall_flag{"--firewall", "ORDEAL_FIREWALL", "auto",
                                    "Firewall for partitions and packet faults on this machine",
                                    nemesis::firewall_names};
-constexpr GlobalFlag isolation_flag{"--isolation", "ORDEAL_ISOLATION", "auto",
-                                    "Whether the nodes need namespaces; `auto` does without them only for raftd",
-                                    isolation_names};
+constexpr GlobalFlag isolation_flag{
+    "--isolation", "ORDEAL_ISOLATION", "auto",
+    "Whether the nodes need namespaces; `auto` does without them only for a `self-contained` target, such as raftd",
+    isolation_names};
 
 void limit_flags_to_one_argument(CLI::App& app) {
   for (CLI::Option* option : app.get_options()) {

@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 #include <sys/socket.h>
 
+#include "harness/cluster/builds/find_binary.h"
 #include "harness/cluster/probes/probe_cache.h"
 #include "harness/spec/target/capabilities.h"
 #include "nemesis/inject/clock/clock_patch.h"
@@ -29,11 +30,13 @@ const std::string& why_no_relay() {
   return why;
 }
 
-bool is_bundled_server(const Target& target, const std::filesystem::path& binary) {
+// The declaration covers the target's own program and variants beside it, such as mutants, and no adapter or command.
+bool is_self_contained(const Target& target, const std::filesystem::path& binary) {
+  const auto own = find_binary(target.binary, std::filesystem::read_symlink("/proc/self/exe").parent_path());
   std::error_code missing;
-  const std::filesystem::path programs = std::filesystem::read_symlink("/proc/self/exe").parent_path();
-  return binary.filename().native().starts_with("raftd") && equivalent(binary.parent_path(), programs, missing) &&
-         sends_requests(target) && target.client.kind != ClientKind::adapter;
+  return target.is_self_contained && own && binary.filename().native().starts_with(own->filename().native()) &&
+         equivalent(binary.parent_path(), own->parent_path(), missing) && sends_requests(target) &&
+         target.client.kind != ClientKind::adapter;
 }
 
 }  // namespace
@@ -66,7 +69,7 @@ SandboxNetwork network_for(const Target& target, const std::filesystem::path& bi
   if (const std::string_view need = need_for_namespaces(target); !need.empty())
     throw SandboxError(fmt::format("target {} needs namespaces for {}", target.name, need), why);
   if (chosen_isolation == Isolation::required ||
-      (chosen_isolation == Isolation::automatic && !is_bundled_server(target, binary))) {
+      (chosen_isolation == Isolation::automatic && !is_self_contained(target, binary))) {
     throw SandboxError(why,
                        "or pass `--isolation optional` to run the nodes as ordinary processes, which share the "
                        "network of this machine");

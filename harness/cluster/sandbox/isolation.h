@@ -13,7 +13,7 @@
 
 namespace ordeal::harness {
 
-// Nodes without namespaces share the network of the machine, so `automatic` accepts that only for the bundled raftd.
+// Nodes without namespaces share the network of the machine, so `automatic` needs a `self-contained` target.
 enum class Isolation : std::uint8_t { automatic, required, optional, none };
 inline constexpr std::array isolation_names{"auto", "required", "optional", "none"};
 inline Isolation chosen_isolation = Isolation::automatic;  // set it before the first call below

@@ -6,7 +6,7 @@
 //   new clients write at   so                                       verdict
 //   n1, n2, n3             its session or connection is stuck       unavailable after the service bound
 //   n1, n3                 n2 does not forward, or is behind        unavailable after the recovery bound
-//   n1                     followers may reject all writes          the client is exempt
+//   n1                     followers may reject all writes          exempt, unless the target has `forwards-writes`
 //   no node                the whole cluster is stuck               the service probe decides
 
 #include <fmt/format.h>
@@ -44,7 +44,6 @@ Observation Executor::observe(const script::ClientsContinue&) const {
 
 StepOutcome Executor::diagnose_clients(Duration bound) const {
   const Duration recovery_bound = std::max(bound, script_.settings.recovery_within);
-  const bool forwards = target_.client.kind == ClientKind::raftd || target_.client.kind == ClientKind::etcd_v3;
   const nemesis::Nodes healthy = healthy_voters();
   const Time began = now();
   Time last_served = began, last_outage = began;
@@ -59,7 +58,7 @@ StepOutcome Executor::diagnose_clients(Duration bound) const {
     for (const nemesis::Node& node : serving) serving_since.try_emplace(node, now());
 
     LoadProgress progress = clients_.load_progress();
-    if (serving.size() == 1 && !forwards) {
+    if (serving.size() == 1 && !target_.forwards_writes) {
       std::erase_if(progress.waiting, [&](const WaitingClient& client) { return !serving.contains(client.node); });
       if (progress.waiting.empty()) return passed(fmt::format("only {} accepts writes", *serving.begin()));
     }

@@ -138,6 +138,7 @@ TEST_F(Execution, BlamesAStuckClientOrWatchOnlyWhileOthersAreServed) {
     nemesis::Nodes rejecting{};
     std::string before{};
     ClientKind client = ClientKind::raftd;
+    bool forwards_writes = true;
   } table[] = {
       {"all continue", {}, valid},
       {"a stuck session", stuck, unavailable},
@@ -145,7 +146,10 @@ TEST_F(Execution, BlamesAStuckClientOrWatchOnlyWhileOthersAreServed) {
       {"a stuck cluster", stuck, unavailable, {"n1", "n2", "n3"}},
       {"a stuck watch", {.streams_behind = 1}, unavailable},
       {"a lost request with a long timeout", {{{"n1"}}}, not_exercised},
-      {"followers reject all writes", stuck, valid, {"n1", "n3"}, "", ClientKind::adapter},
+      {"followers reject all writes", stuck, valid, {"n1", "n3"}, "", ClientKind::adapter, false},
+      {"followers may reject them with any client", stuck, valid, {"n1", "n3"}, "", ClientKind::raftd, false},
+      {"followers stop forwarding", stuck, unavailable, {"n1", "n3"}},
+      {"followers stop forwarding for another client", stuck, unavailable, {"n1", "n3"}, "", ClientKind::adapter},
       {"a partition", stuck, valid, {"n1"}, "{cut: {as: c, between: F, and: L}}, "},
       {"a removed node", stuck, valid, {"n1"}, "{member: {remove: F, at: L}}, "},
   };
@@ -153,6 +157,7 @@ TEST_F(Execution, BlamesAStuckClientOrWatchOnlyWhileOthersAreServed) {
     nodes_.progress = row.progress;
     nodes_.rejecting = row.rejecting;
     target_.client.kind = row.client;
+    target_.forwards_writes = row.forwards_writes;
     EXPECT_EQ(execute(row.before + "{await: {clients: continue}}", "load: {clients: 3}"), row.verdict) << row.about;
   }
 }

@@ -295,7 +295,8 @@ class ProfileChooser {
     // Some must stay open from before a node is cut off until it has installed a snapshot.
     if (focuses_on({snapshot_transfer}) && !is_cheap(volume_of(target_, snapshot_install_activity))) watch.longest = 10;
     if (target_.client.kind != ClientKind::adapter) watch.other_revisions = one_in(3) ? 0 : 40;
-    if (target_.client.kind == ClientKind::etcd_v3) {  // few at a time, so that one bug does not hide the others
+    // Few at a time, so that one bug does not hide the others.
+    if (capabilities_.can(LoadNeed{workloads::WatchSpec{.progress = 1}})) {
       watch.progress = one_in(3) ? 50 : 0;
       watch.crowded = one_in(3) ? 25 : 0;
       watch.historic_reads = one_in(4) ? 10 : 0;

@@ -157,6 +157,8 @@ struct Target {
   bool is_volatile = false;                  // it keeps nothing on disk, so no node may ever be restarted
   bool always_reads_by_lease = false;        // whatever the read mode
   bool has_flexible_quorums = false;         // a commit may need fewer voters than an election
+  bool forwards_writes = false;              // so a follower that rejects them for long is stuck
+  bool is_self_contained = false;            // its program may share the machine's network without the user's consent
   std::vector<std::string> unsupported_workloads{}, unsupported_faults{};
   Limits limits{};
   std::string build{};  // the file or directory that identifies the build; empty: derived from the command
