@@ -74,8 +74,7 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
   setup.version = version_of(target, binary);
   const std::string knob = knob_with_since(script.settings, target);
   if (!knob.empty() && !is_version(setup.version))
-    os::log_warning("the version of {} is unknown, so knobs.{} ignores `since`; check `version`", binary.native(),
-                    knob);
+    os::log_warning("the version of {} is unknown, so knobs.{} ignores `since`", binary.native(), knob);
   if (tests_listed_group(target) && !script::addresses_all_nodes(script, target))
     setup.group_size = script.settings.nodes;
   for (const Mechanism mechanism : {Mechanism::clocks, Mechanism::disks, Mechanism::packets, Mechanism::reads}) {
@@ -85,9 +84,8 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
   if (!includes<nemesis::UpgradeSpec>(faults)) return setup;
   const std::string& name = target.upgrade.value().binary;
   if (target.image) load_upgrade_image(binary, target);  // so that it is not unpacked in the middle of the run
-  std::optional<std::filesystem::path> other = binary;
-  if (!name.empty() && (target.image || name != target.binary))
-    other = target.image ? name : find_binary(name, binary.parent_path());
+  std::optional<std::filesystem::path> other = name.empty() ? binary.native() : name;
+  if (!target.image && !name.empty()) other = name == target.binary ? binary : find_binary(name, binary.parent_path());
   if (!other) {
     throw ConfigError(fmt::format(
         "target {}: upgrade.binary: \"{}\" was not found next to {} or on PATH; install it or specify its path",

@@ -27,8 +27,7 @@ namespace {
 constexpr std::chrono::seconds answers_within{20};  // a Java virtual machine may take a while to start
 
 // "kv2 v3.5.1-rc.2" -> 3, 5, 1. A name may contain digits, so a number with dots has priority. Empty: there is none.
-std::vector<std::uint64_t> numbers_of(std::string_view printed) {
-  const re2::StringPiece text(printed.data(), printed.size());
+std::vector<std::uint64_t> numbers_of(re2::StringPiece text) {
   re2::StringPiece version;
   if (!RE2::PartialMatch(text, R"((\d+(?:\.\d+)+))", &version)) RE2::PartialMatch(text, R"(\b[vV]?(\d+))", &version);
   std::vector<std::uint64_t> numbers;
@@ -100,11 +99,6 @@ ReportedVersion ask_version(const Target& target, const std::filesystem::path& b
                                  printable_answer(answer.body, 200))};
 }
 
-[[noreturn]] void reject_build(const Target& target, const std::string& why) {
-  throw ConfigError(fmt::format("target {}: {}; {}", target.name, why,
-                                target.install_hint.empty() ? "install a newer version" : target.install_hint));
-}
-
 }  // namespace
 
 bool is_version(std::string_view printed) {
@@ -119,12 +113,15 @@ bool is_older(std::string_view version, std::string_view than) {
 
 std::string require_version(const Target& target, const std::filesystem::path& binary, bool may_be_unknown) {
   if (!target.version) return "";
-  const auto [version, why_not] = ask_version(target, binary);
+  auto [version, why_not] = ask_version(target, binary);
   if (may_be_unknown && !is_version(version)) return version;
-  if (!why_not.empty()) reject_build(target, why_not);
-  if (!is_older(version, target.version->at_least)) return version;
-  reject_build(target, fmt::format("{}: version {} is installed, but the target file requires {} or newer",
-                                   binary.native(), version, target.version->at_least));
+  if (why_not.empty() && is_older(version, target.version->at_least)) {
+    why_not = fmt::format("{}: version {} is installed, but the target file requires {} or newer", binary.native(),
+                          version, target.version->at_least);
+  }
+  if (why_not.empty()) return version;
+  throw ConfigError(fmt::format("target {}: {}; {}", target.name, why_not,
+                                target.install_hint.empty() ? "install a newer version" : target.install_hint));
 }
 
 std::string require_other_version(Target target, const std::filesystem::path& binary) {
@@ -134,9 +131,8 @@ std::string require_other_version(Target target, const std::filesystem::path& bi
   const auto is_replaced = [&](const std::string& word) {
     return std::ranges::count(target.command, word) > 0 && std::ranges::count(other.command, word) == 0;
   };
-  const std::vector<std::string>& probe = target.version->command;
-  if (!other.command.empty() && std::ranges::any_of(probe, is_replaced)) return "";
-  if (!other.image && !other.binary.empty() && std::ranges::none_of(probe, names_binary)) return "";
+  if (!other.command.empty() && std::ranges::any_of(target.version->command, is_replaced)) return "";
+  if (!other.image && !other.binary.empty() && std::ranges::none_of(target.version->command, names_binary)) return "";
   target.name += ": upgrade";
   target.image = other.image;
   return require_version(target, binary, /*may_be_unknown=*/true);

@@ -121,12 +121,10 @@ void describe_limits(Keys& keys, Target& target) {
   keys.add("quorums", target.has_flexible_quorums,
            a_choice("kind of quorum", {{"majority", false}, {"flexible", true}}),
            "With `flexible`, scenarios allow two of four voters to commit");
-  keys.add(
-      "forwards-writes", target.forwards_writes, a_boolean(),
-      "Whether followers accept writes, so that clients [must be served at each](scenario.md#clients-and-watches)");
-  keys.add(
-      "self-contained", target.is_self_contained, a_boolean(),
-      "Whether the server contacts only its peers, and may run [without namespaces](../guides/restricted-machines.md)");
+  keys.add("forwards-writes", target.forwards_writes, a_boolean(),
+           "Whether followers [must accept writes](scenario.md#clients-and-watches) too");
+  keys.add("self-contained", target.is_self_contained, a_boolean(),
+           "Whether the server contacts only its peers, and [needs no namespaces](../guides/restricted-machines.md)");
   keys.add_section("unsupported", bound_to(describe_unsupported, target), "[What the system cannot do](#limits)");
   keys.add_section("limits", bound_to(describe_sizes, target),
                    "[How much data](#value-and-state-sizes) generated tests store");

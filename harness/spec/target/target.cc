@@ -156,8 +156,7 @@ Knobs knobs_of(const Setting& setting, bool has_version) {
     const Setting choices = setting_of(setting, knob);
     for (const Entry& choice : entries_of(choices, cure)) {
       const Setting value = setting_of(choices, choice);
-      if (const YamlNode* since = find(value.node, "since");
-          since && since->kind != YamlNode::Kind::null && !has_version)
+      if (!has_version && find(value.node, "since") != nullptr)
         refuse(value, "`since` needs the version of the server; add the key `version`, or use `extra-args` instead");
       knobs[knob.key][choice.key] = value.node.kind == YamlNode::Kind::map
                                         ? a_section<KnobChoice>(describe_knob_choice).read(value)
