@@ -59,7 +59,7 @@ if(ORDEAL_TESTS)
     SOURCES clients/testing/key_value_server.cc sandbox/testing/world.cc testing/scripted_server.cc
     LINK harness_cluster GTest::gmock)
   add_executable(fake_node testing/fake_node.cc)
-  foreach(system Redis ZooKeeper Ovsdb PostgreSql MongoDb Maelstrom)
+  foreach(system Redis ZooKeeper Ovsdb PostgreSql MongoDb Maelstrom Nats)
     add_test(NAME ShippedAdapters.UnderstandRareRepliesOf${system}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/adapter/shipped_adapters_test.py ${system})
     set_tests_properties(ShippedAdapters.UnderstandRareRepliesOf${system} PROPERTIES SKIP_RETURN_CODE 77)

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Tests what the shipped adapters conclude from replies that a real server rarely gives, with a scripted server.
 
-shipped_adapters_test.py [Redis | ZooKeeper | Ovsdb | PostgreSql | MongoDb | Maelstrom].
+shipped_adapters_test.py [Redis | ZooKeeper | Ovsdb | PostgreSql | MongoDb | Maelstrom | Nats].
 Debian's Python is the one that finds bson.
 """
 import contextlib
@@ -95,6 +95,34 @@ class Redis(unittest.TestCase):
                 self.assertEqual([summary(one) for one in answers],
                                  ["ok 1", "fail READONLY", "ok 3", "info closed", "info closed"])
                 self.assertTrue(answers[2]["trace"].endswith(r": $1\r\n3\r\n"), answers[2])
+
+
+class Nats(unittest.TestCase):
+    def test_a_queue_is_empty_only_if_the_log_confirms_it(self) -> None:
+        def dequeue(version: bytes, bodies: list[dict[str, Any]]) -> str:
+            def serve() -> None:
+                with listener.accept()[0] as connection, connection.makefile("rb") as lines:
+                    connection.sendall(b'INFO {"version":"%s"}\r\nPONG\r\n' % version)
+                    requests = (line.split() for line in lines if line.startswith(b"HPUB"))
+                    for body, request in zip([{}, *bodies], requests):  # the first creates the stream
+                        data = json.dumps(body).encode()
+                        connection.sendall(b"MSG %s 1 %d\r\n%s\r\n" % (request[2], len(data), data))
+
+            with socket.create_server(("127.0.0.1", 0)) as listener:
+                threading.Thread(target=serve, daemon=True).start()
+                endpoint = f"127.0.0.1:{listener.getsockname()[1]}"
+                return outcome("nats_queue.py", {"f": "dequeue", "endpoint": endpoint}, [])
+
+        empty, unavailable, stored = {"error": {"err_code": 10037}}, {"error": {"err_code": 10008}}, {"seq": 9}
+        message = {"message": {"subject": "$KV.ordeal.7", "seq": 8, "data": "NQ=="}}
+        table: list[tuple[bytes, list[dict[str, Any]], str]] = [
+            (b"2.9.10", [empty, stored, empty], "ok None"),
+            (b"2.9.10", [empty, unavailable], "fail error 10008"),
+            (b"2.9.10", [empty, stored, message, message, {}], "ok 5"),
+            (b"2.12.1", [empty, empty, stored], "ok None"),
+            (b"2.12.1", [empty, empty, unavailable], "fail error 10008")]
+        for version, bodies, expected in table:
+            self.assertEqual(dequeue(version, bodies), expected, (version, bodies))
 
 
 class ZooKeeper(unittest.TestCase):
