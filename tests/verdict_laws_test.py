@@ -345,6 +345,14 @@ class Runs(Project):
         self.expect(0, "scenario", self.scenario(write(1), POWER_FAILURE, {"sleep": "1s"}, READ),
                     says="could not discard all unsynced writes .*writes to large")
 
+    def test_followers_that_stop_forwarding_fail_with_any_client_if_the_target_says_that_they_forward(self):
+        steps = self.scenario({"sleep": "3s"}, {"await": {"clients": "continue"}}, nodes=3, load={**LOAD, **BOUNDS})
+        for client in {}, {"client": "adapter", "adapter": ["${here}/launch"], "http": None}:
+            for trait, forwards, code in (None, True, 0), ("stops-forwarding", True, 1), ("stops-forwarding", False, 0):
+                self.build(trait)
+                self.target(**client, **{"forwards-writes": forwards})
+                self.simulate(code, steps, says="although new clients could write at n1" * code)
+
     def test_a_paused_load_does_not_hide_a_slow_election(self):
         steps = [write(1), {"sleep": "1s"}, {"load": "pause"}, {"kill": "n1"}, {"start": "n1"},
                  {"await": {"leader": "L", "within": "10s"}}, write(2), {"load": "resume"}, {"sleep": "1s"}]
