@@ -59,6 +59,22 @@ TEST_F(EtcdTest, IsFoundInvalidWhereItsReadsMayBeOld) {
   EXPECT_THAT(ended.output, HasSubstr("not linearizable"));
 }
 
+TEST_F(EtcdTest, IsSeenToStartANewLogSegment) {
+  const std::string scenario = folder_.write("rollover.yaml", R"(name: rollover
+description: Fills a segment of 64 MB
+nodes: 1
+steps:
+  - await: {leader: L}
+  - invoke: {at: L, write: 1}
+  - bulk: {at: L, writes: 70, keys: 1, bytes: 1MiB}
+  - await: {activity: log-rollover, in: L}
+)");
+  const EndedProgram ended = run_to_its_end(
+      {ORDEAL_PROGRAM, "run", scenario, "--target=etcd", "--calibration=off", "--store", folder_.path() / "store"},
+      folder_.path() / "output");
+  EXPECT_EQ(ended.exit_code, 0) << ended.output;
+}
+
 TEST_F(EtcdTest, IsNotAskedForWhatItsClientCannotDo) {
   const EndedProgram ended = run("counter.yaml", {"--set", "target=etcd"});
   EXPECT_EQ(ended.exit_code, 254) << ended.output;

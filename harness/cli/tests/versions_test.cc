@@ -4,6 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "harness/cli/testing/ordeal_program.h"
+#include "harness/record/logs/log_alarms.h"
+#include "harness/spec/schema/input_file.h"
+#include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 namespace {
@@ -90,6 +93,32 @@ TEST_F(Releases, OfAStoredRunStayRepeatableAlthoughANewRunWouldBeRejected) {
     EXPECT_TRUE(contains(replay.out, "VALID")) << replay.out << replay.err;
     EXPECT_LT(replay.exit_code, 254) << replay.out << replay.err;
   }
+}
+
+TEST_F(Releases, OfEtcdWithoutItsCurrentApiAreRejected) {
+  write_program("etcd", "echo etcd Version: 3.3.25");
+  const Finished ended = ordeal({"run", "quickstart", "--target=etcd", "--binary=etcd"});
+  EXPECT_EQ(ended.exit_code, 254);
+  EXPECT_TRUE(has_parts(ended.err, {"3.3.25", "3.4 or newer"})) << ended.err;
+}
+
+TEST(ShippedReleases, HaveAMinimumUnlessTheProgramIsOursOrTheUsers) {
+  for (const std::string& name : yaml_files(ORDEAL_CONFIGS "/targets")) {
+    const bool is_released = !name.starts_with("raft") && !name.starts_with("maelstrom");
+    EXPECT_EQ(load_target(name, ORDEAL_CONFIGS).version.has_value(), is_released) << name;
+  }
+}
+
+TEST(ShippedReleases, OfEtcdRaiseAnAlarmForAHashMismatchInEachWording) {
+  const Target etcd = load_target("etcd", ORDEAL_CONFIGS);
+  const AlarmMatcher alarms(etcd.log_alarms, etcd.log_alarm_patterns);
+  for (const auto& [line, is_alarm] :
+       {std::pair("W | etcdserver: hash 11 at revision 7 from member 8e9e05c52164694d, expected hash 12", true),
+        {"W | etcdserver: mismatched hashes 11 and 12 for revision 7", true},
+        {R"({"msg":"same compact revision then hashes must match"})", true},
+        {R"({"msg":"found hash mismatch"})", true},
+        {"W | etcdserver: hash-kv error \"context deadline exceeded\" on peer at revision 7", false}})
+    EXPECT_EQ(alarms.find(line, /*continues_line=*/false) != std::string::npos, is_alarm) << line;
 }
 
 }  // namespace
