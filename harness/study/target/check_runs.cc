@@ -72,15 +72,18 @@ void check_activities(const TargetCheck& check, const ReportTest& report) {
   const std::filesystem::path directory = check.folder / "activities";
   if (std::ranges::any_of(sized_activities, [&](const char* name) { return activities.contains(name); }))
     measure_target(load_target_file(check.file, config_directory()), check.binary, {}, directory);
+  std::error_code ignored;
+  for (const std::filesystem::path& node : std::filesystem::directory_iterator(directory / "nodes", ignored))
+    std::filesystem::remove_all(node / "data", ignored);  // it may have grown to gigabytes
   for (const auto& [name, texts] : activities) {
     const std::string quoted = fmt::format("\"{}\"", fmt::join(texts, "\" or \""));
     if (count_in_logs(check.folder, texts) + count_in_logs(directory, texts) > 0) {
       report({TestStatus::passed, "activity", fmt::format("{}: a node logged {}", name, quoted)});
     } else if (std::ranges::count(sized_activities, name) > 0 || check.target.actions.contains(name)) {
       report({TestStatus::skipped, name,
-              fmt::format("never seen: no node logged {}, although ordeal tried to cause it; compare activities.{} "
-                          "with the logs in {}",
-                          quoted, name, as_typed(check.folder))});
+              fmt::format("never seen: no node logged {}, although ordeal tried to cause it. The text is wrong for "
+                          "this release, or the server needs more writes; see the logs in {}",
+                          quoted, as_typed(check.folder))});
     }
   }
 }
