@@ -92,7 +92,8 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
         target.name, name, binary.native()));
   }
   if (other != binary) setup.binaries.insert(setup.binaries.begin(), *other);
-  setup.other_version = require_other_version(target, *other);
+  const bool is_same = other == binary && !target.image && target.upgrade->command.empty();
+  setup.other_version = is_same ? setup.version : require_other_version(target, *other);
   // With the arguments of the wrong version, a correct server would exit in the middle of the run.
   if (knob.empty() || !is_version(setup.version) || is_version(setup.other_version)) return setup;
   throw ConfigError(

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
+#include <re2/re2.h>
 
 #include "harness/cli/testing/ordeal_program.h"
 #include "harness/record/logs/log_alarms.h"
@@ -78,7 +79,7 @@ TEST_F(Releases, ThatAreTooOldOrUnknownAreRejectedBeforeANodeStarts) {
 }
 
 TEST_F(Releases, ThatPrintNoVersionRunWithAWarningIfBinaryNamesThem) {
-  const Finished ended = run("", {"--binary", fs::path(ORDEAL_PROGRAM).parent_path() / "raftd"});
+  const Finished ended = run("version: {pattern: 'release (.+)'}", {"--binary=./kv1"});
   EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
   EXPECT_TRUE(contains(ended.err, "knobs.batches.small ignores `since`")) << ended.err;
 }
@@ -86,12 +87,14 @@ TEST_F(Releases, ThatPrintNoVersionRunWithAWarningIfBinaryNamesThem) {
 TEST_F(Releases, OfAStoredRunStayRepeatableAlthoughANewRunWouldBeRejected) {
   ASSERT_EQ(run("binary: ./kv1").exit_code, 0);
   const fs::path stored = fs::canonical(folder_ / "store/latest");
-  for (const char* version : {"version: ~", "version: {at-least: 2}"}) {
-    write_all(stored / "target.yaml", fmt::format("extends: {}/kv.yaml\n{}", folder_.native(), version));
-    EXPECT_EQ(OrdealRuns::ordeal({"check", stored}).exit_code, 0) << version;
+  const std::string yaml = read_all(stored / "target.yaml");
+  for (const auto& [pattern, replacement] : {std::pair(R"("version":\n(  .*\n)+)", ""), {": v1", ": v2"}}) {
+    std::string changed = yaml;
+    ASSERT_TRUE(RE2::Replace(&changed, pattern, replacement));
+    write_all(stored / "target.yaml", changed);
+    EXPECT_EQ(OrdealRuns::ordeal({"check", stored}).exit_code, 0) << pattern;
     const Finished replay = OrdealRuns::ordeal({"replay", stored});
-    EXPECT_TRUE(contains(replay.out, "VALID")) << replay.out << replay.err;
-    EXPECT_LT(replay.exit_code, 254) << replay.out << replay.err;
+    EXPECT_TRUE(contains(replay.out, "failed       0 of 1")) << replay.out << replay.err;
   }
 }
 
