@@ -245,7 +245,7 @@ class Node:
                 f'"role":"{role}","term":1,"commit_index":{index}}}')
 
     def forward(self, path):
-        if "stops-forwarding" in TRAITS and time.monotonic() - self.started > 2:
+        if "stops-forwarding" in TRAITS and path.startswith("/write") and time.monotonic() - self.started > 2:
             return 503, "-"
         if "falls-back" in TRAITS:
             probe = socket.socket()
