@@ -234,7 +234,11 @@ void describe_campaign(Keys& keys, Campaign& campaign, const fs::path& configs, 
            {.by_default = "none"});
   keys.add_section("keep", bound_to(describe_retention, campaign.keep),
                    "[Limits](#retention) on the disk space of run directories");
-  keys.add("known", campaign.known, a_string(file_path_of), "Path of a file of [known failures](#known-failures)");
+  const Given known =
+      keys.add("known", a_string() | a_known_failure_list(),
+               "The [known failures](#known-failures), or the path of a file that lists them", {.nullable = true});
+  if (known && known->node.kind == YamlNode::Kind::list) campaign.known = a_known_failure_list().read(*known);
+  if (known && known->node.kind != YamlNode::Kind::list) campaign.known_file = file_path_of(*known);
   keys.add("deterministic", campaign.deterministic, a_boolean(),
            "Use [deterministic mode](../guides/deterministic-mode.md#campaigns), and skip the scenario `growth`. "
            "`auto` uses both modes",

@@ -21,6 +21,7 @@
 #include "harness/batch/run_spec.h"
 #include "harness/campaign/build_identity.h"
 #include "harness/campaign/run_profile.h"
+#include "harness/campaign/summary/known_failures.h"
 #include "harness/spec/generate/run_source.h"
 
 namespace ordeal::harness {
@@ -69,7 +70,8 @@ struct Campaign {
   bool deterministic = false;
   bool mixes_modes = false;  // it simulates some of its scenarios
   KeepRules keep{};
-  std::string known{};                                // a file with known failures; empty: there is none
+  std::vector<KnownFailure> known{};
+  std::string known_file{};                           // replaces `known`; empty: there is none
   std::map<std::string, BuildIdentity> identities{};  // for each build and target; parse_campaign() leaves it empty
 };
 

@@ -84,7 +84,7 @@ Campaign load_campaign(const CampaignRequest& flags) {
   }
   if (flags.seed) campaign.seed = flags.seed;
   if (flags.jobs > 0) campaign.jobs = flags.jobs;
-  if (!flags.known.empty()) campaign.known = flags.known;
+  if (!flags.known.empty()) campaign.known_file = flags.known;
   if (!flags.shard.empty() && !campaign.seed && campaign.seeds.empty()) {
     throw ConfigError(
         "--shard requires a seed; pass the same --seed to every shard so that all generate the same list of runs");
@@ -93,7 +93,6 @@ Campaign load_campaign(const CampaignRequest& flags) {
 }
 
 std::vector<KnownFailure> known_failures(const std::string& file) {
-  if (file.empty()) return {};
   return parse_known_failures(read_input_file(file, "file of known failures"), file);
 }
 

@@ -40,7 +40,7 @@ Campaign load_campaign(const CampaignRequest& flags);
 
 Shard shard_of(const std::string& text);  // "3/16"; empty: the whole campaign
 
-std::vector<KnownFailure> known_failures(const std::string& file);  // an empty name: none
+std::vector<KnownFailure> known_failures(const std::string& file);
 
 // What `--built` says about a build: its program, or an empty path if it is left out; nullopt: nothing.
 std::optional<std::filesystem::path> built_already(const CampaignRequest& flags, const std::string& build);

@@ -85,6 +85,16 @@ TEST(Campaign, MultipliesTheWeightsOfAnIncludedCampaign) {
   EXPECT_EQ(campaign.budget, Campaign().budget) << "only the plans are included";
 }
 
+TEST(Campaign, NamesAFileOfKnownFailuresOrListsAnyNumberOfThem) {
+  const std::tuple<std::string, const char*, std::size_t> cases[] = {
+      {"", "", 0}, {"[]", "", 0}, {"[{failure: exits/*}]", "", 1}, {"bugs.yaml", "bugs.yaml", 0}};
+  for (const auto& [value, file, size] : cases) {
+    const Campaign campaign = parsed("name: x\nplans: [swarm]\nknown: " + value);
+    EXPECT_EQ(campaign.known_file, file);
+    EXPECT_EQ(campaign.known.size(), size) << value;
+  }
+}
+
 TEST(Campaign, CannotIncludeItself) {
   const TemporaryDirectory directory;
   const std::string file = directory.path() / "loop.yaml", yaml = "{name: x, plans: [{campaign: '" + file + "'}]}";

@@ -244,7 +244,8 @@ CampaignSummary execute_campaign(const CampaignRequest& flags) {
   };
   leave_out_unsupported(campaign, say);
   SlurmOptions slurm = slurm_options(flags);
-  const std::vector<KnownFailure> known = known_failures(campaign.known);
+  const std::vector<KnownFailure> known =
+      campaign.known_file.empty() ? campaign.known : known_failures(campaign.known_file);
   const auto has_new_failure = [&](const RunRow& run) { return !are_known(known, run.failures, today()); };
   CampaignOptions options{.batch = {.jobs = campaign.jobs},
                           .store = flags.store,

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "harness/spec/schema/keys.h"
-
 namespace ordeal::harness {
 namespace {
 
@@ -21,6 +19,8 @@ bool is_in_force(const KnownFailure& known, std::string_view today) {
   return known.until.empty() || today <= known.until;
 }
 
+}  // namespace
+
 ValueType<std::vector<KnownFailure>> a_known_failure_list() {
   const auto entry = a_section<KnownFailure>([](Keys& keys, KnownFailure& known) {
     keys.add("failure", known.failure, a_string(), "A fingerprint, or a prefix followed by `*`",
@@ -28,15 +28,14 @@ ValueType<std::vector<KnownFailure>> a_known_failure_list() {
     keys.add("link", known.link, a_string(), "A URL or note that reports show with the failure");
     keys.add("until", known.until, a_string(day_of), "Last day (UTC) on which the entry applies");
   });
-  return a_list(entry, "[{failure: linearizable/stale-read/links, link: ...}]");
+  return a_list(entry, "[{failure: linearizable/stale-read/links, link: ...}]", Items::any_number);
 }
-
-}  // namespace
 
 std::vector<KnownFailure> parse_known_failures(std::string_view yaml, const std::string& file) {
   const YamlNode root = parse_document(yaml, file);
-  if (root.kind == YamlNode::Kind::null) return {};
-  return a_known_failure_list().read({root, ""});
+  const YamlNode* const under_key = root.entries.size() == 1 ? find(root, "known") : nullptr;
+  const Setting list = under_key != nullptr ? Setting{*under_key, "known"} : Setting{root, ""};
+  return list.node.kind == YamlNode::Kind::null ? std::vector<KnownFailure>() : a_known_failure_list().read(list);
 }
 
 const Shape& known_failures_shape() {

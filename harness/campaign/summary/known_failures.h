@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/record/results/results.h"
+#include "harness/spec/schema/keys.h"
 
 namespace ordeal::harness {
 
@@ -25,8 +26,8 @@ struct KnownFailure {
 // Throws ConfigError with place and cure.
 std::vector<KnownFailure> parse_known_failures(std::string_view yaml, const std::string& file);
 
-struct Shape;
-const Shape& known_failures_shape();  // see spec/schema/shape.h
+ValueType<std::vector<KnownFailure>> a_known_failure_list();
+const Shape& known_failures_shape();
 
 // The entry that covers this failure on that day; nullptr: it is new.
 const KnownFailure* find_known(const std::vector<KnownFailure>& known, const RunFailure& failure,

@@ -20,7 +20,17 @@ TEST(KnownFailures, AreFoundByTheirFingerprintUntilTheirDay) {
   EXPECT_EQ(link("linearizable/stale/nodes", "2026-12-01"), "new");
   EXPECT_EQ(link("status/two-leaders/kill", "2026-12-24"), "status/*");
   EXPECT_EQ(link("status/two-leaders/kill", "2026-12-25"), "new");
-  EXPECT_TRUE(parse_known_failures("", "known.yaml").empty());
+}
+
+TEST(KnownFailures, MayBeEmptyAndMayStandUnderTheKeyOfACampaign) {
+  const std::pair<const char*, std::size_t> cases[] = {{"", 0},
+                                                       {"# all fixed\n", 0},
+                                                       {"---\n", 0},
+                                                       {"[]", 0},
+                                                       {"known:", 0},
+                                                       {"known: []", 0},
+                                                       {"known: [{failure: exits/*}]", 1}};
+  for (const auto& [yaml, size] : cases) EXPECT_EQ(parse_known_failures(yaml, "known.yaml").size(), size) << yaml;
 }
 
 TEST(KnownFailures, WhatIsWrongIsSaidWithItsPlace) {

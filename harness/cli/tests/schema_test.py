@@ -62,6 +62,7 @@ MISTAKES = [
     ("scenario", "steps: [clock: {as: c, nodes: L, <kind|kinds>: jump, by: -1s}]"),
     ("campaign", "jobs: <auto|0>"),
     ("campaign", "plans: <[a]|[]>"),
+    ("campaign", "known: <[]|{}>"),
     ("campaign", "builds: [{<name|binary>: a}]"),
 ]
 
