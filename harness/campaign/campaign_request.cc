@@ -92,6 +92,10 @@ Campaign load_campaign(const CampaignRequest& flags) {
   return campaign;
 }
 
+std::string today() {
+  return utc_text(std::chrono::system_clock::now()).substr(0, 10);
+}
+
 std::vector<KnownFailure> known_failures(const std::string& file) {
   return parse_known_failures(read_input_file(file, "file of known failures"), file);
 }

@@ -40,6 +40,7 @@ Campaign load_campaign(const CampaignRequest& flags);
 
 Shard shard_of(const std::string& text);  // "3/16"; empty: the whole campaign
 
+std::string today();  // in UTC, such as "2027-03-01"
 std::vector<KnownFailure> known_failures(const std::string& file);
 
 // What `--built` says about a build: its program, or an empty path if it is left out; nullopt: nothing.

@@ -34,10 +34,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::string today() {
-  return utc_text(std::chrono::system_clock::now()).substr(0, 10);
-}
-
 // Two campaigns of the same name at the same time would share their folders. The lock is held until the process ends.
 // An interrupted campaign may take up to `patience` to end.
 os::Descriptor locked(const fs::path& folder, std::chrono::seconds patience) {
