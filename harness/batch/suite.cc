@@ -21,6 +21,10 @@ bool is_single_test(const Suite& suite) {
   return suite.rows.size() == 1 && !suite.is_matrix;
 }
 
+bool is_known(const RunOutcome& outcome) {
+  return outcome.results && first_failure(*outcome.results).is_known;  // new failures come first
+}
+
 class SuiteTable {
  public:
   explicit SuiteTable(const Suite& suite) : suite_(suite) {}
@@ -30,7 +34,8 @@ class SuiteTable {
     const std::chrono::duration<double> length = outcome.results ? outcome.results->ended : std::chrono::seconds(0);
     fmt::print(stderr, "{}", outcome.log);
     fmt::print(to_, "{:<36} {:<13} {:6.1f} s  {}\n", title, label(outcome), length.count(), outcome.reason);
-    const bool is_expected = outcome.status == (suite_.is_matrix ? RunStatus::failed : RunStatus::passed);
+    const bool is_expected =
+        is_known(outcome) || outcome.status == (suite_.is_matrix ? RunStatus::failed : RunStatus::passed);
     if (!is_expected && std::filesystem::exists(directory)) fmt::print(to_, "{:<36} {}\n", "", as_typed(directory));
     if (outcome.results && !suite_.is_matrix) print_gaps(*outcome.results);
     std::fflush(stdout);
@@ -61,6 +66,7 @@ class SuiteTable {
   std::string label(const RunOutcome& outcome) const {
     if (outcome.end == RunEnd::skipped) return "skipped";
     if (outcome.status == RunStatus::harness_failure) return "ERROR";
+    if (is_known(outcome)) return "known failure";
     if (outcome.status == RunStatus::passed) return suite_.is_matrix ? "SURVIVED" : "passed";
     return suite_.is_matrix && outcome.status == RunStatus::failed ? "killed" : checker::to_string(outcome.verdict());
   }

@@ -97,6 +97,7 @@ std::string today() {
 }
 
 std::vector<KnownFailure> known_failures(const std::string& file) {
+  if (file.empty()) return {};
   return parse_known_failures(read_input_file(file, "file of known failures"), file);
 }
 

@@ -40,8 +40,8 @@ Campaign load_campaign(const CampaignRequest& flags);
 
 Shard shard_of(const std::string& text);  // "3/16"; empty: the whole campaign
 
-std::string today();  // in UTC, such as "2027-03-01"
-std::vector<KnownFailure> known_failures(const std::string& file);
+std::string today();                                                // in UTC, such as "2027-03-01"
+std::vector<KnownFailure> known_failures(const std::string& file);  // an empty name: none
 
 // What `--built` says about a build: its program, or an empty path if it is left out; nullopt: nothing.
 std::optional<std::filesystem::path> built_already(const CampaignRequest& flags, const std::string& build);

@@ -39,7 +39,7 @@ struct TestFlags {
   bool steps = false;
   unsigned count = 1;
   bool sweeps = false, resumes = false;
-  std::string budget{}, shard{};
+  std::string budget{}, shard{}, known{};
 
   Calibrator::Options calibrator() const {
     return {.given = calibration, .store = directory.empty() && !suite.is_matrix ? request.store : ""};
@@ -56,8 +56,9 @@ CommandArguments step_after_pass(const TestRequest& request, const Test& test) {
 }
 
 // A failure during the calibration fails the command, even if its tests pass.
-int with_calibration_failures(int exit_code, TestImporter& importer) {
+int with_calibration_failures(int exit_code, TestImporter& importer, const std::vector<KnownFailure>& known = {}) {
   for (const Results& failed : importer.take_failed_calibrations()) {
+    if (are_known(known, failed.failures, today())) continue;
     fmt::print(stderr, "FAILED during the calibration: {}; see {}\n", for_terminal(classify_run(failed).reason),
                as_typed(RunDirectory(failed.folder).report()));
     if (exit_code <= static_cast<int>(ExitCode::inconclusive)) exit_code = static_cast<int>(ExitCode::violated);
@@ -101,6 +102,7 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
   if (flags.sweeps) return sweep_scenarios(flags, names);
   if (!flags.directory.empty() && names.size() > 1)
     throw ConfigError("--run-dir: a run directory holds a single run; name one scenario, or use --store");
+  const std::vector<KnownFailure> known = known_failures(flags.known);
   TestImporter importer(flags.calibrator());
   for (const std::string& name : names) {
     flags.request.name = name;
@@ -123,9 +125,10 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
       flags.suite.rows.push_back({fmt::format("{:<36} {:<26}", test.settings().name, mutant), test});
     }
   }
+  for (Suite::Row& row : flags.suite.rows) row.test.known = patterns_in_force(known, today());
   const int code = with_calibration_failures(
-      run_suite(flags.suite, flags.options(flags.steps ? RunOptions::Output::log : RunOptions::Output::none)),
-      importer);
+      run_suite(flags.suite, flags.options(flags.steps ? RunOptions::Output::log : RunOptions::Output::none)), importer,
+      known);
   if (code == 0 && !flags.suite.json && !flags.suite.is_matrix)
     print_next(step_after_pass(flags.request, flags.suite.rows.front().test));
   return code;
@@ -285,6 +288,9 @@ Action declare_scenario(CLI::App& app) {
                  "`growth` (repeat random faults and look for resource leaks)")
       ->required();
   add_test_flags(app, *flags);
+  app.add_option("--known", flags->known, "File of known failures, which neither stop a run nor change the exit code")
+      ->type_name("FILE")
+      ->excludes("--sweep", "--matrix");
   app.footer(
       "Example: ordeal scenario list\n"
       "         ordeal scenario all\n"
