@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
 #include <cstdio>
 #include <filesystem>
@@ -115,15 +116,20 @@ int write_ci_jobs(const CiOptions& options) {
   const Written pipeline{".gitlab-ci.yml", "include:\n  - local: .gitlab/ordeal.yml\n"};
   const bool is_gitlab = options.system == "gitlab", has_pipeline = fs::exists(pipeline.file);
   if (is_gitlab && !has_pipeline) files.push_back(pipeline);
+  if (!fs::exists("known.yaml"))
+    files.push_back({"known.yaml", read_file(config_directory() / "templates/known.yaml")});
   write_new_files(files, "remove it to write it again");
+  if (const std::string text = gitignore_with_store(); !text.empty()) {
+    write_file(fs::weakly_canonical(".gitignore"), text);
+    fmt::print("added /store/ to .gitignore\n");
+  }
   if (is_gitlab && has_pipeline) fmt::print("\nMake sure that .gitlab-ci.yml has:\n{}", pipeline.text);
-  fmt::print(
-      "\nSet the CI variable ORDEAL_ARCHIVE to the URL or path of ordeal's archive, with its .sha256 file beside it.\n"
-      "Forks get no variables, so write it into ordeal.yml if they need the check.\n"
-      "The jobs run the scenarios in regressions/, and then search for new bugs.\n");
+  fmt::print("\nThe jobs run the scenarios in regressions/, then search for bugs that known.yaml does not list.\n");
+  if (options.source.empty())
+    fmt::print("Set ORDEAL_SOURCE and ORDEAL_REVISION, or ORDEAL_ARCHIVE, as described in ordeal.yml.\n");
   if (is_gitlab) fmt::print("The nightly job needs a pipeline schedule.\n");
   if (options.build.empty()) fmt::print("If your server needs a build, edit the build step of the jobs.\n");
-  fmt::print("\nnext         python3 {} run --target {} --quick  # tries the check here\n", script,
+  fmt::print("\nnext         python3 {} run --target {} --known known.yaml --quick  # tries the check here\n", script,
              shell_word(options.target));
   return static_cast<int>(ExitCode::valid);
 }
@@ -165,7 +171,7 @@ void add_request_flags(CLI::App& app, StarterOptions& options) {
 
 constexpr const char* init_footer =
     R"(Example: ordeal init kvd --client resp --port 6379 --command './kvd ${id} ${data} ${nodes:{ip}}'
-         ordeal init --ci github --build make
+         ordeal init --ci github --build make --source URL --revision COMMIT
 
 A RESPONSE is a status, such as 404 or the gRPC status NOT_FOUND, or a regular expression.
 A REQUEST depends on the client type:
@@ -211,19 +217,19 @@ Action declare_init(CLI::App& app) {
   app.add_option("--ci", ci->system, "Write a check for pull requests and a nightly job, instead of a target file")
       ->check(one_of({"github", "gitlab"}))
       ->group("CI");
-  app.add_option("--target", ci->target, "Target that the jobs test (default: the only target file in this directory)")
-      ->type_name("TARGET")
-      ->needs("--ci")
-      ->group("CI");
-  app.add_option("--build", ci->build, "Shell command that builds the server in the jobs")
-      ->type_name("COMMAND")
-      ->needs("--ci")
-      ->group("CI");
+  const auto add_for_ci = [&](const char* flag, const char* type, std::string& value, const char* help) {
+    return app.add_option(flag, value, help)->type_name(type)->needs("--ci")->group("CI");
+  };
+  add_for_ci("--target", "TARGET", ci->target,
+             "Target that the jobs test (default: the only target file in this directory)");
+  add_for_ci("--build", "COMMAND", ci->build, "Shell command that builds the server in the jobs");
+  CLI::Option* source = add_for_ci("--source", "URL", ci->source, "Git repository from which the jobs build ordeal");
+  source->needs(add_for_ci("--revision", "REVISION", ci->revision, "Commit, tag or branch of --source")->needs(source));
   app.footer(init_footer);
   return [options, prompts, library, ci, &app] {
     if (!ci->system.empty()) {
-      if (app.parse_order().size() > 1 + app.count("--target") + app.count("--build"))
-        throw ConfigError("--ci: the jobs test an existing target file; specify only --target and --build with it");
+      if (std::ranges::any_of(app.parse_order(), [](const CLI::Option* flag) { return flag->get_group() != "CI"; }))
+        throw ConfigError("--ci: the jobs test an existing target file; specify only the CI flags of `init --help`");
       ci->target = target_for_ci(ci->target, config_directory());
       return write_ci_jobs(*ci);
     }

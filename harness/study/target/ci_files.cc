@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 #include <yaml-cpp/yaml.h>
 
 #include <boost/algorithm/string/replace.hpp>
@@ -11,6 +12,7 @@
 #include "harness/record/directory/run_directory.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/target/target.h"
+#include "os/process.h"
 
 namespace ordeal::harness {
 namespace {
@@ -83,9 +85,20 @@ std::string target_for_ci(const std::string& given, const fs::path& configs) {
 std::map<fs::path, std::string> ci_files(const CiOptions& options, const fs::path& configs) {
   std::string jobs = read_file(configs / "ci" / (options.system + ".yml"));
   if (options.system == "gitlab") fit_into_gitlab_pipeline(jobs);
-  const auto replace = [&](const char* placeholder, const std::string& text) {
-    if (!text.empty()) boost::replace_all(jobs, placeholder, boost::json::serialize(boost::json::string_view(text)));
+  const auto replace = [&](const std::string& placeholder, const std::string& text, const std::string& key = "") {
+    if (!text.empty())
+      boost::replace_all(jobs, placeholder, key + boost::json::serialize(boost::json::string_view(text)));
   };
+  if (RE2::PartialMatch(options.source, R"([$?]|(?i)^https?://[^/]*@|://[^/]*:[^/]*@)") ||
+      options.revision.find('$') != std::string::npos)
+    throw ConfigError(
+        "--source, --revision: the jobs are committed, so they take no credentials, query or $; set the CI variables "
+        "ORDEAL_SOURCE and ORDEAL_REVISION instead");
+  for (const auto& [name, value] :
+       {std::pair{"ORDEAL_SOURCE", options.source}, {"ORDEAL_REVISION", options.revision}}) {
+    replace(fmt::format("${{{{ vars.{} }}}}", name), value);
+    replace(fmt::format("# {}: ...", name), value, fmt::format("{}: ", name));
+  }
   replace("./my-server.yaml", options.target);
   replace("echo Replace this with the command that builds your server", options.build);
 
@@ -94,6 +107,15 @@ std::map<fs::path, std::string> ci_files(const CiOptions& options, const fs::pat
   return {{github_jobs, jobs},
           {".github/actions/ordeal/action.yml", read_file(configs / "ci/action.yml")},
           {".github/actions/ordeal/ordeal_ci.py", script}};
+}
+
+std::string gitignore_with_store() {
+  const std::string text = fs::exists(".gitignore") ? read_file(".gitignore") : "";
+  // Many servers keep source code in a directory named store.
+  const os::Completed tracked = os::run({{"sh", "-c", "git ls-files store 2>/dev/null"}}, std::chrono::minutes(1));
+  if (!tracked.output.empty() || RE2::PartialMatch(text, R"((?m)^/?store/? *\r?$)")) return "";
+  const std::string newline = text.find("\r\n") == std::string::npos ? "\n" : "\r\n";
+  return text + (text.empty() || text.ends_with('\n') ? "" : newline) + "/store/" + newline;
 }
 
 bool has_ci_files(const fs::path& repository) {
