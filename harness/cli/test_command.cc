@@ -290,6 +290,7 @@ Action declare_scenario(CLI::App& app) {
   add_test_flags(app, *flags);
   app.add_option("--known", flags->known, "File of known failures, which neither stop a run nor change the exit code")
       ->type_name("FILE")
+      ->group("Execution")
       ->excludes("--sweep", "--matrix");
   app.footer(
       "Example: ordeal scenario list\n"
