@@ -203,11 +203,12 @@ void check_library_include(const std::string& where, const Folder& from, const s
                            const std::string& include) {
   if (!must_be_pure(from, path)) return;
   if (is_in_pure_layer(path) && (include == "filesystem" || include.starts_with("yaml-cpp/"))) return;
-  const bool json_in_formats = starts_with_path(path, "checker/formats") && include.rfind("boost/json", 0) == 0;
+  const bool parser_in_formats = starts_with_path(path, "checker/formats") &&
+                                 std::regex_search(include, std::regex("^boost/(json|spirit|fusion)"));
   const bool container = include.rfind("boost/container", 0) == 0 || include.rfind("boost/unordered", 0) == 0;
   const bool checksum = include == "boost/crc.hpp";
   const bool foreign = include.find('/') != std::string::npos && include.rfind("fmt/", 0) != 0 && !container &&
-                       !checksum && !json_in_formats;
+                       !checksum && !parser_in_formats;
   if (foreign || acting_headers.contains(include)) {
     report(where, "pure code must not include <" + include + ">", "let the caller act and pass values in");
   }

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include "checker/formats/foreign/etcd_report.h"
-#include "checker/formats/held_history.h"
 #include "checker/formats/jepsen/edn.h"
 #include "checker/formats/jepsen/edn_forms.h"
 #include "checker/formats/jepsen/jepsen_log.h"

@@ -5,7 +5,7 @@
 
 #include <limits>
 
-#include "checker/formats/held_history.h"
+#include "checker/formats/history_stream.h"
 #include "checker/formats/jepsen/edn.h"
 #include "checker/formats/json/json_lines.h"
 #include "checker/testing/histories.h"

@@ -11,7 +11,6 @@
 #include "checker/formats/foreign/dbcop.h"
 #include "checker/formats/foreign/etcd_report.h"
 #include "checker/formats/foreign/foreign_history.h"
-#include "checker/formats/held_history.h"
 #include "checker/formats/jepsen/edn.h"
 #include "checker/formats/json/json_lines_stream.h"
 #include "checker/formats/text/text_format.h"

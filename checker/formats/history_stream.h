@@ -60,6 +60,9 @@ class HistoryStream : public EventSource {
   std::optional<HistoryStatistics> statistics_;
 };
 
+std::unique_ptr<HistoryStream> held(HistoryFile file);  // a history in memory, as a stream
+HistoryFile read_in_full(HistoryStream& history);       // the inverse, with the notes and the warnings so far
+
 // Whether values are [key value]: see keyed_values.h. `automatic`: if the history looks like it.
 enum class Keyed : std::uint8_t { no, tuples, automatic };
 std::optional<Keyed> keyed_named(std::string_view name);  // "no", "tuples", "auto"

@@ -13,7 +13,7 @@
 #include "checker/formats/derived/event_order.h"
 #include "checker/formats/derived/implied_calls.h"
 #include "checker/formats/derived/keyed_values.h"
-#include "checker/formats/held_history.h"
+#include "checker/formats/history_stream.h"
 #include "checker/history.h"
 #include "checker/pipeline/exercised.h"
 

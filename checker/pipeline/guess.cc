@@ -7,6 +7,7 @@
 
 #include "checker/lock/lock_check.h"
 #include "checker/log/log_operation.h"
+#include "checker/models/model_words.h"
 #include "checker/models/mutex.h"
 #include "checker/unique/unique_check.h"
 
@@ -17,44 +18,6 @@ constexpr std::size_t enough_to_guess = 100'000;
 
 constexpr Verb changes[] = {verb::write, verb::cas, verb::put, verb::remove};  // that change a register or key
 
-enum class WordKind : std::uint8_t {
-  read,
-  write,
-  store,
-  append,
-  transaction,
-  lock,
-  add,
-  count,
-  transfer,
-  queue,
-  watch,
-  generate,
-  insert,
-  log,
-  past
-};
-
-struct ModelWord {
-  std::string_view f;
-  WordKind kind;
-};
-
-// The functions that some judge understands.
-constexpr ModelWord words[] = {
-    {"read", WordKind::read},         {"write", WordKind::write},     {"cas", WordKind::write},
-    {"get", WordKind::store},         {"put", WordKind::store},       {"delete", WordKind::store},
-    {"append", WordKind::append},     {"txn", WordKind::transaction}, {"acquire", WordKind::lock},
-    {"release", WordKind::lock},      {"lock", WordKind::lock},       {"unlock", WordKind::lock},
-    {"add", WordKind::add},           {"broadcast", WordKind::add},   {"increment", WordKind::count},
-    {"inc", WordKind::count},         {"decrement", WordKind::count}, {"dec", WordKind::count},
-    {"transfer", WordKind::transfer}, {"enqueue", WordKind::queue},   {"dequeue", WordKind::queue},
-    {"drain", WordKind::queue},       {"change", WordKind::watch},    {"watch", WordKind::watch},
-    {"read-at", WordKind::past},      {"events", WordKind::past},     {"generate", WordKind::generate},
-    {"insert", WordKind::insert},     {"send", WordKind::log},        {"poll", WordKind::log},
-    {"assign", WordKind::log},        {"subscribe", WordKind::log},
-};
-
 // The function of ["append", key, value]; nullptr if the value is no access to a register or list.
 const std::string* access_function(const Value& value) {
   const List* triple = value.get_if<List>();
@@ -64,10 +27,6 @@ const std::string* access_function(const Value& value) {
 }
 
 }  // namespace
-
-bool is_known_function(std::string_view f) {
-  return std::ranges::find(words, f, &ModelWord::f) != std::end(words);
-}
 
 // Which kinds of functions a history calls.
 struct JudgeGuesser::Functions {
@@ -152,9 +111,8 @@ JudgeGuesser::Functions JudgeGuesser::functions(const Vocabulary& vocabulary) co
   for (std::size_t f = 0; f < seen_.size(); ++f) {
     if (!seen_[f]) continue;
     const std::string& name = vocabulary.verb_name(static_cast<Verb>(f));
-    const ModelWord* word =
-        std::find_if(std::begin(words), std::end(words), [&](const ModelWord& one) { return one.f == name; });
-    if (word != std::end(words) && (word->kind != WordKind::insert || inserts_pairs_)) {
+    const ModelWord* word = std::ranges::find(model_words, name, &ModelWord::f);
+    if (word != std::end(model_words) && (word->kind != WordKind::insert || inserts_pairs_)) {
       saw.kinds[static_cast<std::size_t>(word->kind)] = true;
     } else if (saw.unknown.empty()) {
       saw.unknown = name;

@@ -25,9 +25,6 @@ struct JudgeGuess {
   std::string_view stricter = {};
 };
 
-// Whether some model has an operation of this name.
-bool is_known_function(std::string_view f);
-
 // Call see() for as many events as are cheap to look at, in order, then guess().
 class JudgeGuesser {
  public:

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "checker/formats/held_history.h"
+#include "checker/formats/history_stream.h"
 
 namespace ordeal::checker {
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "checker/formats/held_history.h"
+#include "checker/formats/history_stream.h"
 #include "checker/linearizability/problem/budget.h"
 
 namespace ordeal::checker {

@@ -4,7 +4,7 @@
 
 #include <sstream>
 
-#include "checker/formats/held_history.h"
+#include "checker/formats/history_stream.h"
 
 namespace ordeal::harness {
 namespace {

@@ -13,7 +13,7 @@
 #include "checker/formats/foreign/log_outcomes.h"
 #include "checker/formats/foreign/versioned_puts.h"
 #include "checker/formats/text/characters.h"
-#include "checker/pipeline/guess.h"
+#include "checker/models/model_words.h"
 
 namespace ordeal::checker {
 namespace {

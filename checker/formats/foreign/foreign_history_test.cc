@@ -9,7 +9,6 @@
 
 #include "checker/formats/byte_source.h"
 #include "checker/formats/derived/event_order.h"
-#include "checker/formats/held_history.h"
 #include "checker/formats/history_stream.h"
 
 namespace ordeal::checker {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checker/formats/jepsen/maelstrom_errors.h"
-#include "checker/pipeline/guess.h"
+#include "checker/models/model_words.h"
 
 namespace ordeal::checker {
 namespace {

@@ -13,12 +13,12 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   # The readers and writers once more, instrumented, with the plain values that they need.
   get_target_property(sources checker_formats SOURCES)
   list(APPEND sources value.cc vocabulary.cc compact_event.cc event_source.cc statistics/history_statistics.cc
-       statistics/quantiles.cc)
+       statistics/quantiles.cc whole_number.cc)
   list(TRANSFORM sources PREPEND ${PROJECT_SOURCE_DIR}/checker/)
   set(sanitizers -fsanitize=address,undefined -fno-sanitize-recover=all -g1)
   add_library(checker_readers_fuzzed STATIC EXCLUDE_FROM_ALL ${sources} ${what_must_hold})
   target_include_directories(checker_readers_fuzzed PUBLIC ${PROJECT_SOURCE_DIR})
-  target_link_libraries(checker_readers_fuzzed PUBLIC checker fmt::fmt-header-only Boost::headers)
+  target_link_libraries(checker_readers_fuzzed PUBLIC fmt::fmt-header-only Boost::headers)
   target_compile_options(checker_readers_fuzzed PUBLIC ${sanitizers} PRIVATE -fsanitize=fuzzer-no-link)
 endif()
 
