@@ -74,7 +74,7 @@ std::string LogQuestion::text(const LogFields& fields, const std::string& unders
       findings.push_back(fmt::format("the field {}, with values such as {}", printable(path), examples_of(column)));
       flags.push_back(field_flag("ROLE=" + path));
       legend.insert(
-          fmt::format("ROLE is one of {}. Only a field that says nothing about an operation's meaning, such "
+          fmt::format("ROLE is one of {}. Only a field that cannot affect the verdict, such "
                       "as a latency, has the role ignore.",
                       role_names()));
       continue;

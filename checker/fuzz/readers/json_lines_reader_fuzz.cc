@@ -33,7 +33,7 @@ class Scanners {
 
  private:
   void expect_parsed(std::string_view line, const CompactEvent& scanned) {
-    const Outcome parsed = outcome_of([&] { return held(read_json_lines(line, "h")); });
+    const Outcome parsed = outcome_of([&] { return all_events(read_json_lines(line, "h")); });
     expect(parsed.error.empty() && parsed.warnings.empty() && parsed.events.size() == 1);
     const CompactEvent compacted = compact(parsed.events[0], vocabulary_);
     expect(scanned.index == compacted.index && scanned.process == compacted.process && scanned.f == compacted.f &&
@@ -64,7 +64,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
   compare_scanners(text);
   const CountedMemory memory;
-  const Outcome whole = outcome_of([&] { return held(read_json_lines(text, "h")); });
+  const Outcome whole = outcome_of([&] { return all_events(read_json_lines(text, "h")); });
   for (const std::size_t piece : {std::size_t{1} + size % 61, std::size_t{4096}}) {
     const Outcome in_pieces = outcome_of([&] {
       TextBytes source(bytes);

@@ -41,7 +41,7 @@ bool same(const Outcome& one, const Outcome& other) {
                                                                     written(other.events, WrittenFormat::binary))));
 }
 
-Outcome held(const HistoryFile& file) {
+Outcome all_events(const HistoryFile& file) {
   return {file.events, file.warnings, ""};
 }
 
@@ -89,7 +89,7 @@ void expect_same_in_every_format(std::string_view text) {
   const CountedMemory memory;
   const Outcome whole = in_full(text);
   // What is not in a known format may still be the history of another program, which only a stream looks for.
-  const Outcome in_known_format = outcome_of([&] { return held(read_history(text, "h")); });
+  const Outcome in_known_format = outcome_of([&] { return all_events(read_history(text, "h")); });
   expect(!in_known_format.error.empty() || in_known_format.events.empty() || same(whole, in_known_format));
   const Outcome seen = outcome_of([&] {
     TextBytes bytes(text);

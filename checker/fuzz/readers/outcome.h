@@ -22,7 +22,7 @@ struct Outcome {
 // Compares the bytes of the events, so that a NaN equals itself.
 bool same(const Outcome& one, const Outcome& other);
 
-Outcome held(const HistoryFile& file);
+Outcome all_events(const HistoryFile& file);
 Outcome all_events(HistoryStream& stream);
 
 // The events as a check sees them: without times, nodes, the nemesis, and errors other than "mismatch".
