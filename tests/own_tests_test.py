@@ -125,8 +125,8 @@ class Commands(Raftd):
     def test_a_history_with_an_unknown_field_is_inconclusive_until_it_is_declared(self):
         rows = "client,op,value,seen,start,end\n0,put,a,,1,2\n0,put,b,,3,4\n1,get,,a,5,6\n"
         (self.root / "history.csv").write_text(rows)
-        for fields, code, says in ([], 2, "test.history.fields"), (["result=seen"], 1, "stale read"):
-            self.commands(history={"path": "history.csv", "fields": fields}, setup=["cp", "${here}/history.csv", "."])
+        for fields, code, says in ({}, 2, "test.history.fields"), ({"fields": ["result=seen"]}, 1, "stale read"):
+            self.commands(history={"path": "history.csv", **fields}, setup=["cp", "${here}/history.csv", "."])
             self.simulate(code, self.plan(1, PAUSE), says=says)
 
     def test_a_mistake_in_the_file_is_named(self):

@@ -169,7 +169,7 @@ Event EventBuilder::finish(const Cursor& cursor, std::size_t event_at, std::uint
     event_.f = canonical_function(without_colon(std::move(event_.f)));
     event_.value = without_colons(event_.value);
   }
-  if (event_.f == "cas" && event_.type == EventType::invoke && event_.value.get_if<Map>() != nullptr)
+  if (event_.f == "cas" && (event_.value.find("new") != nullptr || event_.value.find("to") != nullptr))
     reject_field(cursor, event_at, "a cas of " + in_words(event_.value), "[expected, new]");
   if (seeks_) event_.value = Map{{"seek-to-beginning", event_.value}};
   if (is_refusal(event_)) {
