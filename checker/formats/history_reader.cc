@@ -16,30 +16,6 @@
 #include "checker/phrases.h"
 
 namespace ordeal::checker {
-namespace {
-
-HistoryFile read_as(TextFormat format, std::string_view text, const std::string& file_name, ReadMemory memory,
-                    const IgnoredFields& ignored) {
-  switch (format) {
-    case TextFormat::json_lines: {
-      TextBytes bytes(text);
-      JsonLinesStream lines(bytes, file_name, PieceReader::default_size, memory, ignored);
-      return read_in_full(lines);
-    }
-    case TextFormat::json_document:
-      if (is_etcd_report(text, file_name, memory)) return read_etcd_report({{file_name, text}}, file_name, memory);
-      return read_json_document(text, file_name, memory, ignored);
-    case TextFormat::edn:
-      return read_edn(text, file_name, memory, ignored);
-    case TextFormat::jepsen_log:
-      return read_jepsen_log(text, file_name, memory);
-    case TextFormat::blank:
-      break;
-  }
-  return {.events = {}, .format = "JSON Lines", .warnings = {fmt::format("{}: the file is empty", file_name)}};
-}
-
-}  // namespace
 
 std::string to_string(const Omission& omission) {
   return fmt::format("{}: {}", quantity(omission.count, omission.item.c_str()), omission.reason);
@@ -55,9 +31,19 @@ void HistoryNotes::omit(const std::string& item, const std::string& reason, std:
 HistoryFile read_history(std::string_view text, const std::string& file_name, ReadMemory memory,
                          const IgnoredFields& ignored) {
   const TextFormat format = text_format(text.substr(0, judged_bytes), file_name);
-  HistoryFile file = read_as(format, text.substr(text.starts_with(byte_order_mark) ? byte_order_mark.size() : 0),
-                             file_name, memory, ignored);
-  if (format != TextFormat::json_lines) interpret_maelstrom_errors(file);
+  if (format == TextFormat::blank) return {{}, "JSON Lines", false, {fmt::format("{}: the file is empty", file_name)}};
+  if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
+  if (format == TextFormat::json_lines) {
+    TextBytes bytes(text);
+    JsonLinesStream lines(bytes, file_name, PieceReader::default_size, memory, ignored);
+    return read_in_full(lines);
+  }
+  HistoryFile file = format == TextFormat::edn          ? read_edn(text, file_name, memory, ignored)
+                     : format == TextFormat::jepsen_log ? read_jepsen_log(text, file_name, memory)
+                     : is_etcd_report(text, file_name, memory)
+                         ? read_etcd_report({{file_name, text}}, file_name, memory)
+                         : read_json_document(text, file_name, memory, ignored);
+  interpret_maelstrom_errors(file);
   return file;
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
 #include <utility>
 
 #include "checker/formats/binary/binary_stream.h"
@@ -11,8 +12,10 @@
 #include "checker/formats/foreign/dbcop.h"
 #include "checker/formats/foreign/etcd_report.h"
 #include "checker/formats/foreign/foreign_history.h"
+#include "checker/formats/foreign/record_words.h"
 #include "checker/formats/jepsen/edn.h"
 #include "checker/formats/json/json_lines_stream.h"
+#include "checker/formats/json/json_value.h"
 #include "checker/formats/text/text_format.h"
 
 namespace ordeal::checker {
@@ -47,15 +50,9 @@ class HeldHistory final : public HistoryStream {
 
 // The first `size` bytes; fewer only if there are no more.
 std::string read_head(ByteSource& bytes, std::size_t size) {
-  std::string head(size, '\0');
-  std::size_t filled = 0;
-  while (filled < size) {
-    const std::size_t more = bytes.read({head.data() + filled, size - filled});
-    if (more == 0) break;
-    filled += more;
-  }
-  head.resize(filled);
-  return head;
+  PieceReader pieces(bytes, size);
+  while (pieces.available().size() < size && pieces.more()) continue;
+  return std::string(pieces.available());
 }
 
 // One input file.
@@ -128,8 +125,35 @@ class HistoryInput {
     return held(read_history(text(), file_name_, memory_, ignored));
   }
 
+  // A further field needs no mapping if every line repeats it literally. Finding that out keeps a long file streamed.
+  void add_constant_fields(IgnoredFields& ignored) {
+    std::map<std::string, std::string> texts;
+    Cursor first(head_, file_name_);
+    first.take_while([](char c) { return c != '{'; });
+    parse_json_fields(first, [&](const std::string& name, std::size_t at) {
+      parse_json(first);
+      if (event_field_named(name) == EventField::none && !meaning_of_name(name).role)
+        texts[name] = head_.substr(at, first.at() - at + 1);
+    });
+    PieceReader pieces(bytes_);
+    const auto drop_missing = [&](std::size_t end) {
+      std::erase_if(texts, [&](const auto& one) {
+        return end > 1 && pieces.available().substr(0, end).find(one.second) == std::string::npos;
+      });
+    };
+    while (!texts.empty() && pieces.available().size() < largest_item && pieces.more()) {
+      for (std::size_t end = 0; (end = pieces.available().find('\n')) != std::string::npos; pieces.consume(end + 1))
+        drop_missing(end);
+    }
+    drop_missing(pieces.available().size());
+    for (const auto& [name, text] : texts) ignored.push_back(name);
+    bytes_.rewind();
+  }
+
   // Parses the first lines, at least one, so that it throws if they are another program's.
-  std::unique_ptr<HistoryStream> open_lines(const IgnoredFields& ignored) {
+  std::unique_ptr<HistoryStream> open_lines(IgnoredFields ignored) {
+    if (head_.size() == judged_bytes && head_.find('\n', head_.find('{')) != std::string::npos)
+      add_constant_fields(ignored);
     auto lines = std::make_unique<JsonLinesStream>(bytes_, file_name_, PieceReader::default_size, memory_, ignored);
     lines->count_while_reading();
     lines->for_each([left = std::ranges::count(head_, '\n') + 1](const Event&) mutable { return --left > 0; });

@@ -125,6 +125,22 @@ TEST(UnderstoodTexts, HaveFurtherFieldsThatAreAccountedFor) {
   EXPECT_THAT(refusal_of(with(R"("run":7)", R"("run":8)")), HasSubstr("--field ROLE=run"));
 }
 
+TEST(UnderstoodTexts, AreStreamedIfAFurtherFieldIsTheSameInEveryLine) {
+  const auto with_run = [](const char* run) {
+    return fmt::format(R"({{"process":1,"type":"invoke","f":"read","run":7}})"
+                       "\n"
+                       R"({{"process":1,"type":"ok","f":"read","value":3{}}})",
+                       run);
+  };
+  std::string lines;
+  for (int i = 0; i < 5000; ++i) lines += with_run(R"(,"run":7)") + "\n";
+  EXPECT_EQ(understood(lines).format, "JSON Lines");
+  for (const char* run : {R"(,"run":70)", ""}) {
+    for (const char* end : {"", "\n"})
+      EXPECT_THAT(refusal_of(lines + with_run(run) + end), HasSubstr("ROLE=run")) << run;
+  }
+}
+
 TEST(UnderstoodTexts, NumberTheirEventsThemselvesOrNot) {
   const auto indices = [](const std::string& text) {
     TextBytes bytes(text);

@@ -61,9 +61,8 @@ class LogReader {
   const LogFields& fields() const { return fields_; }
 
   HistoryFile read(const std::string& name) {
-    const bool is_jepsens = records_.format == "EDN" && !fields_.has_whole_operations();
-    HistoryFile file{
-        .events = {}, .format = records_.format + " of another program", .nil_reads_say_nothing = is_jepsens};
+    HistoryFile file{.events = {}, .format = records_.format + " of another program"};
+    file.nil_reads_say_nothing = records_.format == "EDN" && !fields_.has_whole_operations();  // as in Jepsen
     if (records_.ignored > 0)
       file.warnings.push_back(fmt::format("{}: ignored lines that are not operations: {}", name, records_.ignored));
     file.notes.omit("record", "found in a damaged line; put each record on a line of its own", records_.damaged);

@@ -394,6 +394,7 @@ TEST(JsonScanner, ReadsEveryFieldOfAnAcceptedLineAsTheParserDoes) {
            start + R"(,"key":"7","value":-41,"node":"n2","error":"x"})",
            start + R"(,"value":"a"})",
            start + R"(,"op_id":17,"value":4,"request_id": "a"})",
+           start + R"(,"op_id":10.25,"request_id":false})",
            start + R"(,"key":"","value":null,"node":"","error":""})",
            std::string(R"({"process":3,"type":"ok","f":"read","key":17,"value":5})"),
            std::string(R"({"value": [1, "b"], "f": "cas", "error": null, "type": "ok", "node": 2, "process": 0})"),

@@ -69,13 +69,18 @@ struct Fields {
     read_value(scan_value);
   }
 
-  // Returns whether it has passed an irrelevant field with a string or an unsigned integer.
+  // Returns whether it has passed an irrelevant field with a string, a boolean or an unsigned number.
   bool skip(const IgnoredFields& ignored) {
     std::string_view text;
     const char* colon = has_more && *at == '"' ? scan_name(at, text) : nullptr;
     if (colon == nullptr || *colon != ':' || !is_irrelevant_field(text, ignored)) return false;
     at = colon + 1;
-    read_value([&](const char* value) { return scan_name(value, text); });
+    read_value([&](const char* value) {
+      if (take(value, "true") || take(value, "false")) return value;
+      value = scan_name(value, text);
+      const bool is_fraction = value != nullptr && is_digit(value[-1]) && value[0] == '.' && is_digit(value[1]);
+      return is_fraction ? value + 1 + std::strspn(value + 1, "0123456789") : value;
+    });
     return true;
   }
 

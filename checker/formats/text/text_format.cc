@@ -28,14 +28,10 @@ constexpr std::array kinds = {
     FileKind{"JEPSEN", "Jepsen's binary format", "the history.edn that Jepsen writes to the same directory"},
 };
 
-std::string_view first_line(std::string_view text) {
-  return text.substr(0, std::min(text.find_first_of("\r\n"), text.size()));
-}
-
 // At a '{': whether each line is an object of its own.
 bool has_object_a_line(const Cursor& cursor) {
   const std::string_view text = cursor.text().substr(cursor.at());
-  const std::string_view line = first_line(text);
+  const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
   if (line.find_first_not_of(" \t", 1) == line.find("\"ClientId\"", 1)) return false;  // the report of etcd's tests
   if (line.size() == text.size() || text[line.size()] == '\n' || text.substr(line.size()).starts_with("\r\n")) {
     const std::size_t last = line.find_last_not_of(" \t");
