@@ -7,9 +7,21 @@
 #include "harness/record/directory/compact_directory.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/run/run_life.h"
+#include "harness/verdict/diagnosis/passed_runs.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
+namespace {
+
+PassedRuns as_passed_run(const Behaviors& behaviors) {
+  PassedRuns run{.runs = 1};
+  for (const Behavior& one : behaviors) {
+    if (one.kind != BehaviorKind::interruption) run.traits[one.text] = {.runs = 1, .most_times = one.times};
+  }
+  return run;
+}
+
+}  // namespace
 
 Ledger::Ledger(CampaignIndex& index, CampaignRow campaign, Options options)
     : index_(index),
@@ -33,6 +45,8 @@ RunRow Ledger::add(RunRow run, const RunOutcome& outcome, const Behaviors& behav
   if (outcome.results) record_results(*outcome.results, run);
   for (const RunFailure& failure : run.failures) seen_.emplace(run.build, failure.fingerprint);
   index_.add_run(campaign_.id, run, outcome.results, behaviors);
+  if (outcome.status == RunStatus::passed)
+    save_passed_runs(index_.store() / campaign_.folder, options_.shard.k, run.target, as_passed_run(behaviors));
   options_.added(run);
   return run;
 }

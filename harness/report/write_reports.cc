@@ -65,7 +65,7 @@ void refresh_suspects(const RunDirectory& folder) {
   Results results = results_in(folder);
   HistoryDigest digest;
   for_each_event(folder, [&](const checker::Event& event) { digest.observe(event); });
-  results.suspects = find_suspects(results, digest, folder, load_plan(folder.plan(), {}).nodes);
+  diagnose(results, digest, folder, load_plan(folder.plan(), {}));
   write_reports(results, digest, folder);
 }
 

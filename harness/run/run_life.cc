@@ -14,6 +14,7 @@
 #include "harness/run/evidence/behaviors.h"
 #include "harness/run/process/guarded_sandbox.h"
 #include "harness/run/process/interruption.h"
+#include "harness/verdict/diagnosis/traits.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
@@ -30,7 +31,8 @@ int run_in_sandbox_with_log(const RunDirectory& folder, const std::function<int(
 int check_and_report(const RunCheckInput& input, const Reporting& reporting) {
   const CheckedRun judged = check_run(input);
   const checker::Verdict verdict = judged.results.verdict;
-  if (coverage_request() != nullptr) save_behaviors(input.folder.path(), judged.history.faults());
+  if (const auto& run = input.folder.path(); coverage_request() != nullptr)
+    save_behaviors(run, traits_of(run, input.plan, judged.history), judged.history.faults());
   try {
     if (reporting.save_evidence && verdict != checker::Verdict::valid) reporting.save_evidence(judged);
   } catch (const std::system_error& error) {  // the verdict matters more

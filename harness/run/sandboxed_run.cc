@@ -153,7 +153,7 @@ class SandboxedRun {
     violation_reported_ = true;
     // The fingerprint comes only with the final check, so any known failure of this check lets the run continue.
     const bool may_be_known = std::ranges::any_of(
-        test_.known, [&](const std::string& pattern) { return may_match_check(pattern, violation->check); });
+        test_.known, [&](const KnownPattern& known) { return may_match_check(known.failure, violation->check); });
     violated_ = !test_.policy.keep_going && !may_be_known;
     if (violated_) faults_->abort();
     session_.tell_violation(*violation, /*ends_load=*/violated_);

@@ -27,6 +27,7 @@
 #include "harness/verdict/diagnosis/failure_title.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
 #include "harness/verdict/diagnosis/fingerprint.h"
+#include "harness/verdict/diagnosis/traits.h"
 #include "harness/verdict/driver_history.h"
 #include "harness/verdict/excuses.h"
 #include "harness/verdict/exercise_check.h"
@@ -117,12 +118,12 @@ class FinalCheck {
     excuses.insert(excuses.end(), declared_exits_.excuses().begin(), declared_exits_.excuses().end());
     const Decision decision = decide(evidence_.violations, excuses, evidence_.obligations);
     Results& results = out_.results;
-    describe_decision(decision, evidence_, out_.history.faults(), read_known_patterns(input_.folder), results);
+    describe(decision);
     apply(decision);
     name_failing_groups(results, out_.history);
     add_failure_title(results, out_.history, stages_);
     if (results.outage) results.outage->logged = repeated_log_lines(input_.folder.path(), *results.outage, timing_);
-    results.suspects = find_suspects(results, out_.history, input_.folder, plan_.nodes);
+    diagnose(results, out_.history, input_.folder, plan_);
     return std::move(out_);
   }
 
@@ -152,6 +153,17 @@ class FinalCheck {
     add_failpoint_coverage(failpoint_hits_, results.coverage);
     check_assertions();
     check_raft();
+  }
+
+  void describe(const Decision& decision) {
+    std::vector<std::string> known, logged;
+    for (const auto& [failure, log] : read_known_patterns(input_.folder)) {
+      if (!log.empty() && (decision.failures.empty() || !run_has_logged(input_.folder.path(), log))) continue;
+      known.push_back(failure);
+      if (!log.empty()) logged.push_back(log);
+    }
+    describe_decision(decision, evidence_, out_.history.faults(), known, out_.results);
+    for (RunFailure& failure : out_.results.failures) failure.logged = logged;
   }
 
   void add_crashes_of_roles() {

@@ -140,9 +140,9 @@ TEST(SuspectsOfAnOutage, ExcludeWhatHappenedAfterItBegan) {
                                   "injected", {.nodes = {node}}, {.effect = true}));
     history.back().time = time;
   }
-  EXPECT_THAT(find_suspects(results, digest_of(history), run.folder, 3),
-              testing::AllOf(testing::Contains(testing::HasSubstr("n1")),
-                             testing::Each(testing::Not(testing::HasSubstr("n2")))));
+  diagnose(results, digest_of(history), run.folder, Plan());
+  EXPECT_THAT(results.suspects, testing::AllOf(testing::Contains(testing::HasSubstr("n1")),
+                                               testing::Each(testing::Not(testing::HasSubstr("n2")))));
 }
 
 TEST(Judge, ChecksTheBackgroundLoadOfAScenario) {

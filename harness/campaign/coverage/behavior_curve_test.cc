@@ -6,12 +6,13 @@
 #include "harness/record/events/fault_spans.h"
 #include "harness/record/redaction/secrets.h"
 #include "harness/record/testing/temporary_directory.h"
+#include "harness/verdict/diagnosis/traits.h"
 
 namespace ordeal::harness {
 namespace {
 
 std::vector<std::string> behavior_texts(const TemporaryDirectory& run, const std::vector<FaultSpan>& faults) {
-  save_behaviors(run.path(), faults);
+  save_behaviors(run.path(), traits_of(run.path(), Plan(), HistoryDigest()), faults);
   std::vector<std::string> texts;
   for (const Behavior& behavior : load_behaviors(run.path())) texts.push_back(behavior.text);
   return texts;

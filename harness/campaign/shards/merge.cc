@@ -13,6 +13,7 @@
 #include "harness/campaign/shards/move_directory.h"
 #include "harness/campaign/sweep/campaign_sweeps.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/verdict/diagnosis/passed_runs.h"
 
 namespace ordeal::harness {
 namespace {
@@ -157,7 +158,7 @@ std::vector<fs::path> remnants_of(const Part& part) {
   std::error_code no_run_began;
   for (const fs::directory_entry& entry : fs::directory_iterator(part.store / part.campaign.folder, no_run_began)) {
     if (names.contains(entry.path().stem()) || entry.path().stem().string().starts_with(sweep_page_prefix) ||
-        entry.path().extension() == identity_extension)
+        entry.path().extension() == identity_extension || entry.path().extension() == passed_runs_extension)
       remnants.push_back(entry.path());
   }
   return remnants;

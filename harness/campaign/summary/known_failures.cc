@@ -19,12 +19,19 @@ bool is_in_force(const KnownFailure& known, std::string_view today) {
   return known.until.empty() || today <= known.until;
 }
 
+// A run searches its logs for the entries that it knows. For a later entry, only its uncommon templates are left.
+bool has_logged(const RunFailure& failure, const std::string& log) {
+  return log.empty() || std::ranges::count(failure.logged, log) + std::ranges::count(failure.uncommon, log) > 0;
+}
+
 }  // namespace
 
 ValueType<std::vector<KnownFailure>> a_known_failure_list() {
   const auto entry = a_section<KnownFailure>([](Keys& keys, KnownFailure& known) {
     keys.add("failure", known.failure, a_string(), "A fingerprint, or a prefix followed by `*`",
              {.hint = "add the fingerprint of the known failure", .required = true});
+    keys.add("log", known.log, a_string(),
+             "Limits the entry to runs in which a line of a node's log contains this text; `*` stands for any text");
     keys.add("link", known.link, a_string(), "A URL or note that reports show with the failure");
     keys.add("until", known.until, a_string(day_of), "Last day (UTC) on which the entry applies");
   });
@@ -46,7 +53,8 @@ const Shape& known_failures_shape() {
 const KnownFailure* find_known(const std::vector<KnownFailure>& known, const RunFailure& failure,
                                std::string_view today) {
   const auto found = std::ranges::find_if(known, [&](const KnownFailure& one) {
-    return is_in_force(one, today) && fingerprint_matches(one.failure, failure.fingerprint);
+    return is_in_force(one, today) && fingerprint_matches(one.failure, failure.fingerprint) &&
+           has_logged(failure, one.log);
   });
   return found == known.end() ? nullptr : &*found;
 }
@@ -56,10 +64,10 @@ bool are_known(const std::vector<KnownFailure>& known, const std::vector<RunFail
   return std::ranges::all_of(failures, [&](const RunFailure& one) { return find_known(known, one, today) != nullptr; });
 }
 
-std::vector<std::string> patterns_in_force(const std::vector<KnownFailure>& known, std::string_view today) {
-  std::vector<std::string> patterns;
+std::vector<KnownPattern> patterns_in_force(const std::vector<KnownFailure>& known, std::string_view today) {
+  std::vector<KnownPattern> patterns;
   for (const KnownFailure& one : known) {
-    if (is_in_force(one, today)) patterns.push_back(one.failure);
+    if (is_in_force(one, today)) patterns.push_back({one.failure, one.log});
   }
   return patterns;
 }

@@ -4,6 +4,7 @@
 //     link: https://example.org/issues/12
 //     until: 2027-03-01
 //   - failure: exits/assertion-log-index/*     whatever follows
+//     log: no snapshot * for peer              only in runs that logged this
 
 #pragma once
 
@@ -20,6 +21,7 @@ struct KnownFailure {
   std::string failure{};  // a fingerprint; with a star at the end, all that begin with the text before it
   std::string link{};
   std::string until{};  // a day, "2027-03-01", after which the failure counts as new again; empty: never
+  std::string log{};    // see run_has_logged(); empty: any run
   bool operator==(const KnownFailure&) const = default;
 };
 
@@ -34,6 +36,6 @@ const KnownFailure* find_known(const std::vector<KnownFailure>& known, const Run
                                std::string_view today);
 // A run is known only if each of its failures is.
 bool are_known(const std::vector<KnownFailure>& known, const std::vector<RunFailure>& failures, std::string_view today);
-std::vector<std::string> patterns_in_force(const std::vector<KnownFailure>& known, std::string_view today);
+std::vector<KnownPattern> patterns_in_force(const std::vector<KnownFailure>& known, std::string_view today);
 
 }  // namespace ordeal::harness

@@ -22,6 +22,14 @@ TEST(KnownFailures, AreFoundByTheirFingerprintUntilTheirDay) {
   EXPECT_EQ(link("status/two-leaders/kill", "2026-12-25"), "new");
 }
 
+TEST(KnownFailures, WithALogLineCoverOnlyRunsThatAreKnownToHaveLoggedIt) {
+  const auto known = parse_known_failures("- {failure: exits/*, log: no snapshot *}", "known.yaml");
+  EXPECT_TRUE(are_known(known, {{.fingerprint = "exits/a/nodes", .logged = {"no snapshot *"}}}, ""));
+  EXPECT_TRUE(are_known(known, {{.fingerprint = "exits/a/nodes", .uncommon = {"no snapshot *"}}}, ""));
+  EXPECT_FALSE(are_known(known, {{.fingerprint = "exits/a/nodes", .logged = {"other"}}}, ""));
+  EXPECT_FALSE(are_known(known, {{.fingerprint = "status/a/nodes", .logged = {"no snapshot *"}}}, ""));
+}
+
 TEST(KnownFailures, MayBeEmptyAndMayStandUnderTheKeyOfACampaign) {
   const std::pair<const char*, std::size_t> cases[] = {{"", 0},
                                                        {"# all fixed\n", 0},

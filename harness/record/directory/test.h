@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/record/directory/simulation_file.h"
+#include "harness/record/results/run_failure.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/spec/target/target.h"
 
@@ -46,8 +47,8 @@ struct Test {
   std::filesystem::path build{};  // the program or image under test; empty: the one that the target names
   TestClock clock{};
   Policy policy{};
-  MachineGaps gaps{};                // empty unless the script adapts to this machine
-  std::vector<std::string> known{};  // patterns of fingerprints; such failures end no run and come last in its results
+  MachineGaps gaps{};                 // empty unless the script adapts to this machine
+  std::vector<KnownPattern> known{};  // such failures end no run and come last in its results
 
   std::string listing{};      // the text whose lines the steps cite; a schedule has none
   std::string command{};      // creates this test again; empty: only its run directory does

@@ -16,9 +16,16 @@ struct TestManifest {
   std::string build, command;
   TestClock clock;
   Policy policy;
-  std::vector<std::string> known;
+  std::vector<std::string> known{}, known_logs{};  // the members of each KnownPattern; the second list may be shorter
+
+  std::vector<KnownPattern> known_patterns() const {
+    std::vector<KnownPattern> all;
+    for (const std::string& failure : known)
+      all.push_back({failure, all.size() < known_logs.size() ? known_logs[all.size()] : ""});
+    return all;
+  }
 };
-BOOST_DESCRIBE_STRUCT(TestManifest, (), (build, command, clock, policy, known))
+BOOST_DESCRIBE_STRUCT(TestManifest, (), (build, command, clock, policy, known, known_logs))
 BOOST_DESCRIBE_STRUCT(TestClock, (), (is_simulated, recorded))
 BOOST_DESCRIBE_STRUCT(Policy, (),
                       (is_schedule, checks_steps, min_operations, stops_at_crash, accepts_new_client,
@@ -53,12 +60,16 @@ void write_test(const Test& test, const RunDirectory& directory) {
   } else {
     write_file(directory.scenario(), test.listing);
   }
-  const TestManifest manifest{test.build, test.command, test.clock, test.policy, test.known};
+  TestManifest manifest{test.build, test.command, test.clock, test.policy};
+  for (const KnownPattern& pattern : test.known) {
+    manifest.known.push_back(pattern.failure);
+    manifest.known_logs.push_back(pattern.log);
+  }
   write_file(directory.test(), to_json_line(manifest, {.keeps_bytes = true}));
 }
 
-std::vector<std::string> read_known_patterns(const RunDirectory& directory) try {
-  return read_test_manifest(directory.test()).value_or(TestManifest()).known;
+std::vector<KnownPattern> read_known_patterns(const RunDirectory& directory) try {
+  return read_test_manifest(directory.test()).value_or(TestManifest()).known_patterns();
 } catch (const ConfigError&) {  // a run can be checked without that file
   return {};
 }
@@ -84,7 +95,7 @@ Test read_test(const RunDirectory& directory, const std::function<void(Target&)>
   test.command = manifest->command;
   test.clock = manifest->clock;
   test.policy = manifest->policy;
-  test.known = manifest->known;
+  test.known = manifest->known_patterns();
   return test;
 }
 

@@ -18,6 +18,6 @@ void write_test(const Test& test, const RunDirectory& directory);
 // fitted to it; nothing else is executed. Throws ConfigError if this is no run directory.
 Test read_test(const RunDirectory& directory, const std::function<void(Target&)>& inspect = {});
 
-std::vector<std::string> read_known_patterns(const RunDirectory& directory);  // only Test::known
+std::vector<KnownPattern> read_known_patterns(const RunDirectory& directory);  // only Test::known
 
 }  // namespace ordeal::harness

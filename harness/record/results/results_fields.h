@@ -32,7 +32,12 @@ BOOST_DESCRIBE_STRUCT(RaftLogRow, (), (node, note, time, last_index, committed, 
 BOOST_DESCRIBE_STRUCT(BrokenRule, (), (rule, statement, time, index, first_index, logs))
 BOOST_DESCRIBE_STRUCT(RepeatedLogLine, (), (node, text, times))
 BOOST_DESCRIBE_STRUCT(Outage, (), (lagging, from, to, logged))
-BOOST_DESCRIBE_STRUCT(RunFailure, (), (fingerprint, symptom, verdict, summary, explains, is_known))
+BOOST_DESCRIBE_ENUM(Circumstance, isolated_write, follower, deposed_leader, early_read, incomplete_leader,
+                    unsynced_loss, disk_error, lagging_node, no_leader, stuck_leader)
+BOOST_DESCRIBE_STRUCT(Trait, (), (text, times, time, node, file, line, example, passed_runs, passed_times))
+BOOST_DESCRIBE_STRUCT(RunFailure, (),
+                      (fingerprint, symptom, verdict, summary, explains, is_known, circumstance, compared_with, unusual,
+                       uncommon, logged))
 BOOST_DESCRIBE_STRUCT(Results, (),
                       (verdict, plan, target, seed, started, zero_unix, repeat_command, folder, load_began, load_ended,
                        ended, findings, other_keys, operations, errors, latencies, longest_stall, faults, exits,

@@ -10,12 +10,14 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "checker/pipeline/check_kind.h"
 #include "checker/verdict.h"
+#include "harness/record/results/trait.h"
 
 namespace ordeal::harness {
 
@@ -33,12 +35,33 @@ enum class FailureKind : std::uint8_t {
   other
 };
 
+// What was observed about how a failure came about. results.json stores these names.
+enum class Circumstance : std::uint8_t {
+  isolated_write,     // a leader acknowledged a write while it was cut off from every majority
+  follower,           // served the stale read
+  deposed_leader,     // served the stale read
+  early_read,         // the current leader served the stale read
+  incomplete_leader,  // a new leader had applied its whole log, and lacked the write
+  unsynced_loss,      // a power failure discarded data that may have held the lost write
+  disk_error,         // the node that lacks the write had continued after a failed write or sync
+  lagging_node,
+  no_leader,
+  stuck_leader,
+};
+
+inline constexpr std::size_t most_unusual_traits = 10;
+
 struct RunFailure {
   std::string fingerprint{}, symptom{};
   checker::Verdict verdict = checker::Verdict::invalid;
   std::string summary{};
   std::vector<std::string> explains{};  // the other checks whose findings follow from it
   bool is_known = false;                // to the campaign that started the run
+  std::optional<Circumstance> circumstance{};
+  std::uint64_t compared_with = 0;      // passed runs
+  std::vector<Trait> unusual{};         // what the run did before the failure, and hardly any of those; by time
+  std::vector<std::string> uncommon{};  // the texts of what at most a third of them did, by time
+  std::vector<std::string> logged{};    // the `log` patterns of known failures that the run's logs match
   // These are not stored; see complete_stored().
   std::string check{}, anomaly{};
   FailureKind kind = FailureKind::other;
@@ -62,7 +85,13 @@ void complete_stored(RunFailure& failure);
 enum class Urgency : std::uint8_t { safety_violation, alarm, crash, other };
 Urgency urgency_of(const RunFailure& failure);
 
-// The patterns of a `known` file are a fingerprint, or a prefix followed by `*`.
+// What an entry of a `known` file covers.
+struct KnownPattern {
+  std::string failure{};
+  std::string log{};  // which the run must have logged; empty: nothing
+};
+
+// The `failure` of an entry is a fingerprint, or a prefix followed by `*`.
 bool fingerprint_matches(std::string_view pattern, std::string_view fingerprint);
 bool may_match_check(std::string_view pattern, const std::string& check);  // with any anomaly and fault
 

@@ -2,17 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <fstream>
-#include <sstream>
 
 #include "harness/record/directory/coverage_environment.h"
 #include "harness/record/directory/run_directory.h"
 #include "harness/record/events/fault_spans.h"
-#include "harness/record/logs/log_marks.h"
-#include "harness/record/logs/log_template.h"
-#include "harness/record/redaction/secrets.h"
-#include "os/descriptor.h"
+#include "harness/record/results/trait.h"
 
 namespace ordeal::harness {
 namespace {
@@ -31,37 +26,13 @@ std::string interruption_point(const FaultSpan& fault) {
   return fmt::format("{} {}-{}", fault.event, last / base + 1, last);
 }
 
-// The complete lines in the first and the last MiB, which bounds the cost of a verbose target.
-std::string both_ends_of(const fs::path& log) {
-  constexpr std::uint64_t end_bytes = 1 << 20;
-  const os::Descriptor file = os::open_file(log);
-  if (!file.is_open()) return "";
-  const auto read_lines = [&](std::uint64_t offset, std::uint64_t length) {
-    const std::string text = file.read_at(offset, length);
-    return text.substr(0, text.rfind('\n') + 1);
-  };
-  const std::uint64_t size = fs::file_size(log);
-  if (size <= 2 * end_bytes) return read_lines(0, size);
-  const std::string tail = read_lines(size - end_bytes, end_bytes);
-  return read_lines(0, end_bytes) + tail.substr(tail.find('\n') + 1);
-}
-
-void add_log_templates(const fs::path& log, Behaviors& behaviors) {
-  std::istringstream lines(redacted(both_ends_of(log)));
-  for (std::string line; std::getline(lines, line);) {
-    if (line.find(harness_mark) != std::string::npos) continue;
-    if (std::string text = log_template(line); !text.empty()) behaviors.insert({.text = std::move(text)});
-  }
-}
-
 }  // namespace
 
-void save_behaviors(const fs::path& run, const std::vector<FaultSpan>& faults) {
+void save_behaviors(const fs::path& run, const std::vector<Trait>& traits, const std::vector<FaultSpan>& faults) {
   Behaviors behaviors;
-  std::error_code no_nodes;
-  for (const fs::directory_entry& node : fs::directory_iterator(run / "nodes", no_nodes)) {
-    for (const char* log : {standard_output, standard_error}) add_log_templates(node.path() / log, behaviors);
-  }
+  for (const Trait& trait : traits)
+    behaviors.insert(
+        {is_log_template(trait.text) ? BehaviorKind::log_template : BehaviorKind::event, trait.text, trait.times});
   for (const FaultSpan& fault : faults) {
     if (!fault.effect) continue;
     const std::string activity = fault.during.empty() ? "any" : fault.during;
@@ -69,7 +40,8 @@ void save_behaviors(const fs::path& run, const std::vector<FaultSpan>& faults) {
         {BehaviorKind::interruption, fmt::format("{} / {} / {}", activity, interruption_point(fault), fault.kind)});
   }
   std::string lines;
-  for (const auto& [kind, text] : behaviors) lines += fmt::format("{} {}\n", static_cast<int>(kind), text);
+  for (const auto& [kind, text, times] : behaviors)
+    lines += fmt::format("{} {} {}\n", static_cast<int>(kind), times, text);
   fs::create_directories(run / coverage_directory);
   write_file(run / coverage_directory / behaviors_file, lines);
 }
@@ -78,8 +50,9 @@ Behaviors load_behaviors(const fs::path& run) {
   Behaviors behaviors;
   std::ifstream file(run / coverage_directory / behaviors_file);
   int kind = 0;
-  for (std::string text; std::getline((file >> kind).ignore(), text);)
-    behaviors.insert({static_cast<BehaviorKind>(kind), text});
+  std::uint64_t times = 0;
+  for (std::string text; std::getline((file >> kind >> times).ignore(), text);)
+    behaviors.insert({static_cast<BehaviorKind>(kind), text, times});
   return behaviors;
 }
 

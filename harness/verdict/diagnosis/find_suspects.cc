@@ -10,11 +10,14 @@
 #include "harness/record/history/history_source.h"
 #include "harness/spec/plan/nemesis_section.h"
 #include "harness/spec/schema/config_error.h"
+#include "harness/verdict/diagnosis/contrast.h"
 #include "harness/verdict/diagnosis/failing_group.h"
+#include "harness/verdict/diagnosis/fingerprint.h"
 #include "harness/verdict/diagnosis/guesses.h"
 #include "harness/verdict/diagnosis/replica_facts.h"
 #include "harness/verdict/diagnosis/stale_read.h"
 #include "harness/verdict/diagnosis/suspects.h"
+#include "harness/verdict/diagnosis/traits.h"
 #include "harness/verdict/failure_evidence.h"
 #include "nemesis/plan/voting_group.h"
 #include "os/log.h"
@@ -24,7 +27,7 @@ namespace {
 
 class Diagnosis {
  public:
-  Diagnosis(const Results& results, const HistoryDigest& digest, const nemesis::Nodes& voters)
+  Diagnosis(Results& results, const HistoryDigest& digest, const nemesis::Nodes& voters)
       : results_(results),
         digest_(digest),
         around_{.faults = digest.faults(),
@@ -34,7 +37,9 @@ class Diagnosis {
 
         isolations_(voters) {
     const auto found = std::ranges::find_if(results.findings, [](const auto& one) { return one.witness.has_value(); });
-    if (found != results.findings.end()) witness_ = &*found->witness;
+    if (found == results.findings.end()) return;
+    witness_ = &*found->witness;
+    witness_check_ = found->check;
   }
 
   std::vector<std::string> sentences(const RunDirectory& folder, const Experiments& experiments) && {
@@ -48,13 +53,13 @@ class Diagnosis {
       if (!sentence.empty()) lines.push_back("Experiment: " + sentence);
     }
     for (const std::string& sentence : experiment_sentences(experiments)) lines.push_back("Experiment: " + sentence);
-    std::vector<Guess> guesses;
     const bool knows_requests = commands_finding(results_) == nullptr;
-    if (!results_.broken_rule && !is_elsewhere_ && knows_requests)
-      guesses = guess_causes(gather_facts(history, inquiry), experiments);
-    for (std::size_t rank = 0; rank < guesses.size(); ++rank) {
-      if (rank < 2) lines.push_back((rank == 0 ? "Guess: " : "Guess: Or else: ") + cause_text(guesses[rank].cause));
-      if (!guesses[rank].observation.empty()) lines.push_back("Observed: " + guesses[rank].observation);
+    if (!is_elsewhere_ && knows_requests) {
+      const std::vector<std::string> observations = add_circumstances(history, inquiry);
+      const std::vector<std::string> guesses = guess_causes(failure_, experiments);
+      for (std::size_t rank = 0; rank < std::min<std::size_t>(guesses.size(), results_.broken_rule ? 0 : 2); ++rank)
+        lines.push_back((rank == 0 ? "Guess: " : "Guess: Or else: ") + guesses[rank]);
+      for (const std::string& sentence : observations) lines.push_back("Observed: " + sentence);
     }
     for (const std::string& event : suspects(until_failure(inquiry), around_)) lines.push_back("Observed: " + event);
     if (is_simulated(folder)) {
@@ -102,37 +107,53 @@ class Diagnosis {
     return inquiry;
   }
 
-  FailureFacts gather_facts(const std::filesystem::path& history, const Inquiry& inquiry) const {
-    const TimeInQuestion& time = inquiry.time;
+  // Returns the sentences that say what was seen.
+  std::vector<std::string> add_circumstances(const std::filesystem::path& history, const Inquiry& inquiry) {
     ReplicaFacts replicas(isolations_);
     std::optional<ClueFinder> clues;
     if (witness_ != nullptr && witness_->call.f == "read") clues.emplace(*witness_);
     for_each_event(history, [&](const checker::Event& event) {
-      if (event.time <= time.to) replicas.observe(event);
+      if (event.time <= inquiry.time.to) replicas.observe(event);
       if (clues) clues->observe(event);
     });
-    FailureFacts facts{.failure = failure_, .early_commit = replicas.early_commit(), .outage = replicas.outage()};
-    if (const checker::Event* newest = clues ? newest_change(*witness_) : nullptr) {
-      const Clues& found = clues->clues();
-      if (!failure_.is_of(checker::CheckKind::status))
-        facts.stale_read = guess_from_read({serving_node(*witness_), witness_->call.time, newest->node}, found);
-      facts.has_lost_write = !facts.stale_read && found.shows_later != true;
+    std::vector<std::string> sentences;
+    for (RunFailure& failure : results_.failures) {
+      std::optional<SeenCircumstance> seen;
+      if (failure.kind == FailureKind::outage) {
+        const bool lags = results_.outage && !results_.outage->lagging.empty();
+        seen = lags ? SeenCircumstance{Circumstance::lagging_node} : replicas.outage();
+      } else if (failure.kind == FailureKind::inconsistency && !failure.is_of(checker::CheckKind::raft)) {
+        seen = replicas.isolated_write();
+        if (!seen && clues && failure.check == witness_check_) seen = observe_missed_write(failure, clues->clues());
+      }
+      failure.circumstance = seen ? std::optional(seen->circumstance) : std::nullopt;
+      if (seen && !seen->sentence.empty() && std::ranges::count(sentences, seen->sentence) == 0)
+        sentences.push_back(seen->sentence);
     }
-    facts.nearby = nearby_events(inquiry, around_);
-    for (const FaultSpan& fault : around_.faults) {
-      facts.has_earlier_fault |= fault.began <= time.to;
-      facts.has_slow_disk |= fault.began <= time.to && fault.kind == "slow-disk";
-    }
-    return facts;
+    return sentences;
   }
 
-  const Results& results_;
+  std::optional<SeenCircumstance> observe_missed_write(const RunFailure& failure, const Clues& clues) const {
+    const checker::Event* newest = newest_change(*witness_);
+    const bool is_lost = failure.anomaly == lost_write_anomaly;
+    if (newest == nullptr || (!is_lost && failure.anomaly != stale_read_anomaly)) return std::nullopt;
+    if (is_lost || clues.shows_later != true) {
+      const NearbyEvents nearby = nearby_events(inquiry_into(*witness_), around_);
+      if (nearby.ignored_disk_error) return SeenCircumstance{Circumstance::disk_error};
+      if (nearby.unsynced_loss) return SeenCircumstance{Circumstance::unsynced_loss};
+    }
+    if (is_lost) return std::nullopt;
+    return observe_stale_read({serving_node(*witness_), witness_->call.time, newest->node}, clues);
+  }
+
+  Results& results_;
   const HistoryDigest& digest_;
   const RunFailure& failure_ = first_failure(results_);
   const bool is_elsewhere_ = may_concern_other_group(results_, digest_);
   const std::vector<Leadership> no_leaders_;
   const Surroundings around_;
   const checker::Witness* witness_ = nullptr;
+  std::string witness_check_;
   checker::StatusCheck status_;  // even if the plan does not enable it
   Isolations isolations_;
   std::optional<std::chrono::nanoseconds> failed_step_;
@@ -141,11 +162,28 @@ class Diagnosis {
 
 }  // namespace
 
-std::vector<std::string> find_suspects(const Results& results, const HistoryDigest& digest, const RunDirectory& folder,
-                                       int nodes) {
-  if (results.fingerprint.empty()) return {};
-  const std::vector<std::string> voters = nemesis::VotingGroup::of_cluster(node_names(nodes)).voters();
-  return Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments_in(folder));
+void diagnose(Results& results, const HistoryDigest& digest, const RunDirectory& folder, const Plan& plan) {
+  if (results.fingerprint.empty()) return;
+  const std::vector<std::string> voters = nemesis::VotingGroup::of_cluster(node_names(plan.nodes)).voters();
+  results.suspects =
+      Diagnosis(results, digest, {voters.begin(), voters.end()}).sentences(folder, experiments_in(folder));
+  compare_with_passed_runs(results, digest, folder, plan);
+}
+
+void compare_with_passed_runs(Results& results, const HistoryDigest& digest, const RunDirectory& folder,
+                              const Plan& plan) {
+  if (results.failures.empty()) return;
+  const PassedRuns passed = passed_runs_near(folder.path(), results.target);
+  if (passed.runs * 2 < first_failure(results).compared_with) return;  // the run was moved out of its store
+  const LogTiming timing = log_timing_of(results, digest, folder);
+  const std::vector<Trait> traits = traits_of(folder.path(), plan, digest, &timing);
+  const FailureWindow window = failure_window(results, digest, first_log_alarm(results, folder, timing));
+  for (RunFailure& failure : results.failures) {
+    const auto crash = std::ranges::find_if(results.exits, [&](const NodeExit& exit) {
+      return failure.kind == FailureKind::crash && !exit.expected && crash_anomaly(exit) == failure.anomaly;
+    });
+    add_contrast(traits, passed, crash != results.exits.end() ? crash->time : window.to, failure);
+  }
 }
 
 Experiments experiments_in(const RunDirectory& folder) try {

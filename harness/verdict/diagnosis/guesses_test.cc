@@ -33,51 +33,34 @@ TEST(Experiments, InADamagedFileAreRejected) {
     EXPECT_THROW(experiments_from_json(text, "file"), ConfigError) << text;
 }
 
-TEST(Guesses, AgreeWithTheFactsAndTheExperiments) {
-  using enum Cause;
-  const FailureFacts lost{.failure = failure_with("set/lost"), .has_earlier_fault = true};
-  const FailureFacts diverged{.failure = failure_with("status/states-differ"),
-
-                              .nearby = {.snapshot = true},
-                              .has_earlier_fault = true};
-  FailureFacts at_follower = lost, acknowledged_alone = lost;
-  at_follower.stale_read = acknowledged_alone.stale_read = Guess{follower_read};
-  acknowledged_alone.early_commit = Guess{early_commit};
+TEST(Guesses, NeedAnExperimentThatSupportsThem) {
+  const RunFailure lost = failure_with("set/lost");
+  RunFailure at_follower = lost, after_power_failure = lost;
+  at_follower.circumstance = Circumstance::follower;
+  after_power_failure.circumstance = Circumstance::unsynced_loss;
   const struct {
-    FailureFacts facts;
+    RunFailure failure;
     std::vector<Experiment> experiments;
-    std::optional<Cause> first;
+    std::string first;
   } cases[] = {
-      {lost, {}, std::nullopt},
-      {lost, {needed_factor(Factor::unsynced_loss)}, missing_sync},
-      {lost, {needed_factor(Factor::unsynced_loss), needed_factor(Factor::torn_writes)}, recovery},
-      {lost, {needed_factor(Factor::restart)}, std::nullopt},
-      {lost, {needed_factor(Factor::knob, "snapshots")}, snapshot},
-      {lost, {needed_factor(Factor::knob, "elections")}, std::nullopt},
-      {lost, {needed_factor(Factor::fault_kind, "io-error")}, disk_error},
-      {lost, {unneeded_factor(Factor::any_fault)}, state_machine},
-      {{.failure = failure_with("crash/a"), .nearby = {.just_started = true}}, {}, recovery},
-      {{.failure = failure_with("crash/a"), .nearby = {.unsynced_loss = true, .just_started = true}}, {}, missing_sync},
-      {{.failure = failure_with("crash/a"), .nearby = {.unsynced_loss = true}}, {}, std::nullopt},
-      {{.has_lost_write = true, .nearby = {.unsynced_loss = true}},
-       {unneeded_factor(Factor::unsynced_loss)},
-       std::nullopt},
-      {{.has_lost_write = true, .nearby = {.unsynced_loss = true}, .has_slow_disk = true},
-       {unneeded_factor(Factor::unsynced_loss)},
-       missing_sync},
-      {diverged, {}, snapshot},
-      {diverged, {{.factor = Factor::knob, .subject = "snapshots", .without = {2, 2}}}, std::nullopt},
-      {at_follower, {}, follower_read},
-      {at_follower, {unneeded_factor(Factor::follower_reads)}, std::nullopt},
-      {acknowledged_alone, {}, early_commit},
-      {{.failure = failure_with("counter/applied-twice")}, {}, duplicate},
-      {{.failure = failure_with("crash/retry-failed")}, {}, std::nullopt},
-      {{.failure = failure_with("outage"), .outage = Guess{stuck_leader}}, {}, stuck_leader},
+      {lost, {}, ""},
+      {at_follower, {}, ""},
+      {after_power_failure, {}, ""},
+      {after_power_failure, {unneeded_factor(Factor::unsynced_loss)}, ""},
+      {lost, {needed_factor(Factor::unsynced_loss)}, "Missing sync"},
+      {lost, {needed_factor(Factor::unsynced_loss), needed_factor(Factor::torn_writes)}, "Recovery"},
+      {lost, {needed_factor(Factor::restart)}, ""},
+      {lost, {needed_factor(Factor::knob, "snapshots")}, "Snapshot"},
+      {lost, {needed_factor(Factor::knob, "elections")}, ""},
+      {lost, {needed_factor(Factor::fault_kind, "io-error")}, "Disk error"},
+      {lost, {needed_factor(Factor::fault_kind, "transfer")}, "Leadership transfer"},
+      {lost, {needed_factor(Factor::follower_reads)}, ""},
+      {at_follower, {needed_factor(Factor::fault_kind, "transfer")}, ""},
+      {at_follower, {needed_factor(Factor::follower_reads)}, "Follower read"},
   };
   for (const auto& one : cases) {
-    const std::vector<Guess> guesses = guess_causes(one.facts, {.all = one.experiments});
-    EXPECT_EQ(guesses.empty() ? std::nullopt : std::optional(guesses.front().cause), one.first)
-        << "case " << &one - cases;
+    const std::vector<std::string> guesses = guess_causes(one.failure, {.all = one.experiments});
+    EXPECT_EQ(guesses.empty() ? "" : guesses[0].substr(0, guesses[0].find('.')), one.first) << "case " << &one - cases;
   }
 }
 

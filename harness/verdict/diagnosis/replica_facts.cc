@@ -28,12 +28,12 @@ void ReplicaFacts::observe_operation(const checker::Event& event) {
   if (event.type == checker::EventType::invoke) return void(invoked_[event.process] = event.time);
   const auto invoked = invoked_.extract(event.process);
   const bool writes = event.f == "write" || event.f == "append" || event.f == "add";
-  if (!invoked || event.type != checker::EventType::ok || !writes || early_commit_) return;
+  if (!invoked || event.type != checker::EventType::ok || !writes || isolated_write_) return;
   const auto node = last_.find(event.node);
   if (node == last_.end() || !node->second.leads || !isolations_.throughout(event.node, invoked.mapped(), event.time))
     return;
-  early_commit_ = Guess{
-      Cause::early_commit,
+  isolated_write_ = SeenCircumstance{
+      Circumstance::isolated_write,
       fmt::format("A write sent to {} was acknowledged at {}, while that node was partitioned from every majority.",
                   event.node, moment_text(event.time))};
 }
@@ -47,7 +47,7 @@ void ReplicaFacts::observe_report(Report report) {
   last = std::move(report);
 }
 
-std::optional<Guess> ReplicaFacts::outage() const {
+std::optional<SeenCircumstance> ReplicaFacts::outage() const {
   const auto long_ago = now_ - std::chrono::seconds(3);
   std::vector<Report> nodes;
   for (const auto& [node, report] : last_) {
@@ -56,8 +56,9 @@ std::optional<Guess> ReplicaFacts::outage() const {
   if (nodes.empty()) return std::nullopt;
   const Report leader = std::ranges::max(nodes, {}, [](const Report& one) { return std::pair(one.leads, one.term); });
   if (!leader.leads)
-    return Guess{Cause::stuck_election,
-                 fmt::format("At {}, no node that could reach a majority reported that it leads.", moment_text(now_))};
+    return SeenCircumstance{
+        Circumstance::no_leader,
+        fmt::format("At {}, no node that could reach a majority reported that it leads.", moment_text(now_))};
   if (leader.role_since > long_ago || leader.commit == 0) return std::nullopt;
   // The leader may be waiting for a follower.
   if (std::ranges::any_of(nodes, [&](const Report& one) {
@@ -65,9 +66,10 @@ std::optional<Guess> ReplicaFacts::outage() const {
       }))
     return std::nullopt;
   if (leader.commit_since > long_ago || leader.time < long_ago) return std::nullopt;
-  return Guess{Cause::stuck_leader,
-               fmt::format("{} led in term {}, and its commit index stayed at {} from {} to {}.", leader.node,
-                           leader.term, leader.commit, moment_text(leader.commit_since), moment_text(leader.time))};
+  return SeenCircumstance{
+      Circumstance::stuck_leader,
+      fmt::format("{} led in term {}, and its commit index stayed at {} from {} to {}.", leader.node, leader.term,
+                  leader.commit, moment_text(leader.commit_since), moment_text(leader.time))};
 }
 
 }  // namespace ordeal::harness

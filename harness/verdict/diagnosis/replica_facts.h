@@ -1,5 +1,5 @@
-// What the nodes did before a failure that a correct Raft does not do, for any workload. These facts only support
-// guesses, and never change a verdict. Pure; one thread.
+// What the nodes did before a failure that a correct Raft does not do, for any workload. These facts only tell
+// bugs apart, and never change a verdict. Pure; one thread.
 
 #pragma once
 
@@ -10,8 +10,8 @@
 #include <string>
 
 #include "checker/event.h"
-#include "harness/verdict/diagnosis/cause.h"
 #include "harness/verdict/diagnosis/isolations.h"
+#include "harness/verdict/diagnosis/seen_circumstance.h"
 
 namespace ordeal::harness {
 
@@ -20,8 +20,8 @@ class ReplicaFacts {
   explicit ReplicaFacts(const Isolations& isolations) : isolations_(isolations) {}  // which must outlive this
 
   void observe(const checker::Event& event);  // the events up to the failure, in order
-  const std::optional<Guess>& early_commit() const { return early_commit_; }
-  std::optional<Guess> outage() const;  // by the last reports of the nodes
+  const std::optional<SeenCircumstance>& isolated_write() const { return isolated_write_; }
+  std::optional<SeenCircumstance> outage() const;  // by the last reports of the nodes
 
  private:
   struct Report {
@@ -39,7 +39,7 @@ class ReplicaFacts {
   std::chrono::nanoseconds now_{0};
   std::map<checker::Process, std::chrono::nanoseconds> invoked_;
   std::map<std::string, Report> last_;  // by node
-  std::optional<Guess> early_commit_;
+  std::optional<SeenCircumstance> isolated_write_;
 };
 
 }  // namespace ordeal::harness

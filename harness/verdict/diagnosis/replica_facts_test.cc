@@ -29,14 +29,14 @@ Event cut_at(int second, const char* phase, const List& senders = {"n2", "n3"}) 
   return noted_at(second, "partition", {{"id", 1}, {"phase", phase}, {"grudge", Map{{"n1", senders}}}});
 }
 
-std::optional<Cause> first_cause(std::vector<Event> events, bool is_outage = false) {
+std::optional<Circumstance> first_cause(std::vector<Event> events, bool is_outage = false) {
   std::ranges::stable_sort(events, {}, &Event::time);
   Isolations isolations({"n1", "n2", "n3"});
   for (const Event& event : events) isolations.observe(event);
   ReplicaFacts facts(isolations);
   for (const Event& event : events) facts.observe(event);
-  if (const auto guess = facts.outage(); guess && is_outage) return guess->cause;
-  return facts.early_commit() ? std::optional(facts.early_commit()->cause) : std::nullopt;
+  if (const auto seen = facts.outage(); seen && is_outage) return seen->circumstance;
+  return facts.isolated_write() ? std::optional(facts.isolated_write()->circumstance) : std::nullopt;
 }
 
 TEST(ReplicaFacts, IncludeAWriteOnlyIfNoMajorityCanHaveAcknowledgedIt) {
@@ -46,7 +46,7 @@ TEST(ReplicaFacts, IncludeAWriteOnlyIfNoMajorityCanHaveAcknowledgedIt) {
       events.push_back({.time = std::chrono::seconds(second), .process = 1, .type = type, .f = "write", .node = "n1"});
     return first_cause(events);
   };
-  EXPECT_EQ(with_write({cut_at(9, "injected"), cut_at(13, "healed")}), Cause::early_commit);
+  EXPECT_EQ(with_write({cut_at(9, "injected"), cut_at(13, "healed")}), Circumstance::isolated_write);
   EXPECT_FALSE(with_write({cut_at(9, "injected", List{"n3"})}));
   EXPECT_FALSE(with_write({cut_at(11, "injected")})) << "the others may have had it by then";
   EXPECT_FALSE(with_write({cut_at(9, "injected"), cut_at(11, "healed")}));
@@ -63,9 +63,9 @@ TEST(ReplicaFacts, NameWhatIsStuckInAnOutage) {
                         status_at(9, "n1", role, 1, commit), status_at(9, "n2", "follower", 1, follower_commit)},
                        true);
   };
-  EXPECT_EQ(outage("candidate", 5, 5), Cause::stuck_election);
+  EXPECT_EQ(outage("candidate", 5, 5), Circumstance::no_leader);
   EXPECT_FALSE(outage("leader", 9, 5));
-  EXPECT_EQ(outage("leader", 5, 5), Cause::stuck_leader);
+  EXPECT_EQ(outage("leader", 5, 5), Circumstance::stuck_leader);
   EXPECT_FALSE(outage("leader", 9, 8));
 }
 

@@ -27,7 +27,7 @@ std::optional<Clues::Answer> claim_around(const Clues::Around& reports, const St
 
 }  // namespace
 
-std::optional<Guess> guess_from_read(const StaleRead& read, const Clues& clues) {
+std::optional<SeenCircumstance> observe_stale_read(const StaleRead& read, const Clues& clues) {
   // Only a value that returns was certainly not lost in a restart.
   if (clues.shows_later == false || (clues.restarted && clues.shows_later != true)) return std::nullopt;
   const Clues::Around reports = reports_of(read.node, clues.at_read);
@@ -37,8 +37,9 @@ std::optional<Guess> guess_from_read(const StaleRead& read, const Clues& clues) 
     const auto then = reports_of(read.node, clues.at_acknowledgement).before;
     if (!reports.before || (then && then->term != reports.before->term && clues.shows_later != true))
       return std::nullopt;
-    return Guess{Cause::follower_read, fmt::format("{} served the read. It had reported at {} that it does not lead.",
-                                                   read.node, moment_text(reports.before->time))};
+    return SeenCircumstance{Circumstance::follower,
+                            fmt::format("{} served the read. It had reported at {} that it does not lead.", read.node,
+                                        moment_text(reports.before->time))};
   }
   const std::string served = fmt::format("{} served the read, and {}", read.node, claim_text(*own));
   const Clues::Around then = reports_of(read.node, clues.at_acknowledgement);
@@ -47,17 +48,18 @@ std::optional<Guess> guess_from_read(const StaleRead& read, const Clues& clues) 
     const std::optional<Clues::Answer> rival = claim_around(others, read);
     if (node == read.node || !rival) continue;
     if (own->term == 0 ? led_then && node == read.acknowledged_by : rival->term > own->term)
-      return Guess{Cause::deposed_leader, fmt::format("{}. {} {}.", served, node, claim_text(*rival))};
+      return SeenCircumstance{Circumstance::deposed_leader,
+                              fmt::format("{}. {} {}.", served, node, claim_text(*rival))};
   }
   if (led_then) {
     if (read.acknowledged_by != read.node) return std::nullopt;  // another leader may have gone unnoticed
-    return Guess{Cause::early_read, served + ". It had acknowledged the newer value itself."};
+    return SeenCircumstance{Circumstance::early_read, served + ". It had acknowledged the newer value itself."};
   }
   if (!then.before) return std::nullopt;
   if (!own->settled || *own->settled >= read.called)
-    return Guess{Cause::early_read, served + ". It had not made that claim when the newer value was acknowledged."};
-  return Guess{clues.shown_before ? Cause::incomplete_leader : Cause::early_commit,
-               served + ". It had applied its whole log."};
+    return SeenCircumstance{Circumstance::early_read,
+                            served + ". It had not made that claim when the newer value was acknowledged."};
+  return SeenCircumstance{Circumstance::incomplete_leader, served + ". It had applied its whole log."};
 }
 
 }  // namespace ordeal::harness

@@ -1,4 +1,4 @@
-// Which cause a stale read points to, by the role that its node reported before and after it. Pure; any thread.
+// Who served a stale read, by the role that its node reported before and after it. Pure; any thread.
 
 #pragma once
 
@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "harness/verdict/diagnosis/cause.h"
 #include "harness/verdict/diagnosis/clues.h"
+#include "harness/verdict/diagnosis/seen_circumstance.h"
 
 namespace ordeal::harness {
 
@@ -17,7 +17,7 @@ struct StaleRead {
   std::string acknowledged_by{};  // the node that acknowledged the newer value; empty: unknown
 };
 
-// nullopt: the facts fit no cause, or the newer value was lost, so that the read is not to blame.
-std::optional<Guess> guess_from_read(const StaleRead& read, const Clues& clues);
+// nullopt: the facts fit no circumstance, or the newer value was lost, so that the read is not to blame.
+std::optional<SeenCircumstance> observe_stale_read(const StaleRead& read, const Clues& clues);
 
 }  // namespace ordeal::harness

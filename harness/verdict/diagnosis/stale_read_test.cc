@@ -25,9 +25,9 @@ Clues clues(Clues::Nodes at_read, bool shown_before = true, Clues::Nodes at_ackn
       .at_read = std::move(at_read), .at_acknowledgement = std::move(at_acknowledgement), .shown_before = shown_before};
 }
 
-std::optional<Cause> cause_of_read(const Clues& found, const StaleRead& read = at_n3) {
-  const std::optional<Guess> guess = guess_from_read(read, found);
-  return guess ? std::optional(guess->cause) : std::nullopt;
+std::optional<Circumstance> cause_of_read(const Clues& found, const StaleRead& read = at_n3) {
+  const std::optional<SeenCircumstance> seen = observe_stale_read(read, found);
+  return seen ? std::optional(seen->circumstance) : std::nullopt;
 }
 
 TEST(StaleRead, PointsToACauseByTheRoleOfItsNode) {
@@ -35,15 +35,16 @@ TEST(StaleRead, PointsToACauseByTheRoleOfItsNode) {
     const char* who;
     Clues::Around n1, n3;
     Clues::Nodes at_acknowledgement;
-    Cause expected;
+    Circumstance expected;
   } cases[] = {
-      {"a follower", says(5, 5), says(0, 0), nobody_led, Cause::follower_read},
-      {"a follower whose leader is gone", says(5, 0, 18), says(0, 0), nobody_led, Cause::follower_read},
-      {"a follower long before its election", says(4, 0), says(0, 5, 20, 25), nobody_led, Cause::follower_read},
-      {"a new leader", says(4, 0), says(5, 5), nobody_led, Cause::early_read},
-      {"a new leader that reported so later", says(4, 0), says(0, 5), nobody_led, Cause::early_read},
-      {"an old leader", says(6, 6), says(5, 5), n3_was_leader, Cause::deposed_leader},
-      {"an old leader whose successor reported so later", says(0, 6), says(5, 5), n3_was_leader, Cause::deposed_leader},
+      {"a follower", says(5, 5), says(0, 0), nobody_led, Circumstance::follower},
+      {"a follower whose leader is gone", says(5, 0, 18), says(0, 0), nobody_led, Circumstance::follower},
+      {"a follower long before its election", says(4, 0), says(0, 5, 20, 25), nobody_led, Circumstance::follower},
+      {"a new leader", says(4, 0), says(5, 5), nobody_led, Circumstance::early_read},
+      {"a new leader that reported so later", says(4, 0), says(0, 5), nobody_led, Circumstance::early_read},
+      {"an old leader", says(6, 6), says(5, 5), n3_was_leader, Circumstance::deposed_leader},
+      {"an old leader whose successor reported so later", says(0, 6), says(5, 5), n3_was_leader,
+       Circumstance::deposed_leader},
   };
   for (const auto& one : cases)
     EXPECT_EQ(cause_of_read(clues({{"n1", one.n1}, {"n3", one.n3}}, true, one.at_acknowledgement)), one.expected)
@@ -53,19 +54,20 @@ TEST(StaleRead, PointsToACauseByTheRoleOfItsNode) {
 TEST(StaleRead, AtANewLeaderThatHadAppliedItsWholeLogWasNotTooEarly) {
   Clues::Around settled = says(5, 5, 18);
   settled.before->settled = seconds(17);
-  EXPECT_EQ(cause_of_read(clues({{"n3", settled}}, false)), Cause::early_commit);
-  EXPECT_EQ(cause_of_read(clues({{"n3", settled}}, true)), Cause::incomplete_leader);
+  EXPECT_EQ(cause_of_read(clues({{"n3", settled}}, false)), Circumstance::incomplete_leader);
+  EXPECT_EQ(cause_of_read(clues({{"n3", settled}}, true)), Circumstance::incomplete_leader);
 }
 
 TEST(StaleRead, AtASteadyLeaderIsEarlyOnlyIfThatNodeAcknowledgedTheNewerValue) {
-  EXPECT_EQ(cause_of_read(clues(n3_was_leader, false, n3_was_leader), {"n3", seconds(20), "n3"}), Cause::early_read);
+  EXPECT_EQ(cause_of_read(clues(n3_was_leader, false, n3_was_leader), {"n3", seconds(20), "n3"}),
+            Circumstance::early_read);
   EXPECT_FALSE(cause_of_read(clues(n3_was_leader, false, n3_was_leader)));
 }
 
 TEST(StaleRead, WithoutTermsBlamesTheLeaderThatDidNotAcknowledgeTheNewerValue) {
   const Clues::Around leads{.before = Clues::Answer{.leads = true}};
   const Clues::Nodes both{{"n2", leads}, {"n3", leads}};
-  EXPECT_EQ(cause_of_read(clues(both, false, both)), Cause::deposed_leader);
+  EXPECT_EQ(cause_of_read(clues(both, false, both)), Circumstance::deposed_leader);
 }
 
 TEST(StaleRead, IsNotBlamedWithoutRolesOrIfTheValueMayBeLost) {

@@ -1,0 +1,68 @@
+#include "harness/verdict/diagnosis/broken_promise.h"
+
+#include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
+#include <initializer_list>
+#include <string_view>
+
+namespace ordeal::harness {
+namespace {
+
+BrokenPromise promise_by_anomaly(const RunFailure& failure) {
+  using checker::CheckKind;
+  const auto is_any = [&](std::initializer_list<std::string_view> anomalies) {
+    return failure.kind == FailureKind::inconsistency && std::ranges::count(anomalies, failure.anomaly) > 0;
+  };
+  const auto own = [&](const std::string& subject, int distance) {
+    const std::string words = boost::replace_all_copy(failure.anomaly, "-", " ");
+    return BrokenPromise{failure.symptom, "", words.empty() ? subject : subject + ": " + words, distance};
+  };
+  if (failure.is_of(CheckKind::raft)) return own("A rule of Raft is broken", 0);
+  if (failure.kind == FailureKind::crash) return own("A node crashes", 0);
+  if (failure.kind == FailureKind::alarm) return own("A node reports an error", 0);
+  if (failure.kind == FailureKind::outage) return {"outage", "", "The cluster does not serve or converge", 0};
+  if (failure.kind == FailureKind::states_differ || is_any({"states-differ"}))
+    return {"divergence", "", "Replicas diverge", 3};
+  if (failure.is_of(CheckKind::status)) return own("A node reports an impossible status", 2);
+  if (is_any({lost_write_anomaly, "lost"})) return {"lost-write", "", "An acknowledged write is lost", 5};
+  if (is_any({"applied-twice", "retry-answered-otherwise", "duplicate", "duplicate-elements", "taken-twice",
+              unknown_value_anomaly, "revision"}))
+    return {"unexplained-change", "", "Data changes in a way that no request explains, as if one was applied twice", 4};
+  if (is_any({stale_read_anomaly, "stale", "went-back"})) return {"stale-read", "", "A read returns stale data", 6};
+  return own(failure.is_of(CheckKind::steps) ? "A step fails" : "The " + failure.check + " check fails", 7);
+}
+
+}  // namespace
+
+BrokenPromise broken_promise(const RunFailure& failure) {
+  const BrokenPromise plain = promise_by_anomaly(failure);
+  if (!failure.circumstance) return plain;
+  const auto variant = [&](const char* name, const char* title) {
+    return BrokenPromise{plain.name, name, title, plain.distance};
+  };
+  switch (*failure.circumstance) {
+    case Circumstance::isolated_write:
+      return variant("isolated-write", "A leader without a majority acknowledges a write");
+    case Circumstance::follower:
+      return variant("follower", "A follower serves a stale read");
+    case Circumstance::deposed_leader:
+      return variant("deposed-leader", "A deposed leader serves a stale read");
+    case Circumstance::early_read:
+      return variant("current-leader", "The current leader serves a stale read");
+    case Circumstance::incomplete_leader:
+      return {"lost-write", "incomplete-leader", "A new leader lacks an acknowledged write", 5};
+    case Circumstance::unsynced_loss:
+      return {"lost-write", "power-failure", "An acknowledged write is lost after a power failure", 5};
+    case Circumstance::disk_error:
+      return {"lost-write", "disk-error", "An acknowledged write is lost after a disk error", 5};
+    case Circumstance::lagging_node:
+      return variant("lagging-node", "A node does not catch up");
+    case Circumstance::no_leader:
+      return variant("no-leader", "A majority elects no leader");
+    case Circumstance::stuck_leader:
+      return variant("stuck-leader", "A leader stops committing, and does not step down");
+  }
+  return plain;
+}
+
+}  // namespace ordeal::harness

@@ -1,0 +1,25 @@
+// Reduces a run to its traits: the templates of its log lines, its Raft events, changes of status, faults and knobs.
+// Secrets are redacted, and the lines of the harness are left out. Any thread.
+
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/record/events/history_digest.h"
+#include "harness/record/logs/timed_log.h"
+#include "harness/record/results/trait.h"
+#include "harness/spec/plan/plan.h"
+
+namespace ordeal::harness {
+
+// Each text occurs once. Log lines get their time and example only with a `timing`, which reads the logs again.
+std::vector<Trait> traits_of(const std::filesystem::path& run, const Plan& plan, const HistoryDigest& history,
+                             const LogTiming* timing = nullptr);
+
+// Whether a line of a node's log contains `pattern`, in which `*` stands for any text, or has it as its template.
+bool run_has_logged(const std::filesystem::path& run, const std::string& pattern);
+
+}  // namespace ordeal::harness
