@@ -1,5 +1,5 @@
-// `ordeal report RUN`: prints the summary again, and writes a new report.html, from results.json and the history.
-// With --bundle, it packs the run for a bug report instead.
+// `ordeal report RUN`: prints the summary again, and writes a new report.html and a brief, from results.json and the
+// history. With --bundle, it packs the run for a bug report instead.
 
 #include <fmt/format.h>
 
@@ -24,11 +24,15 @@
 #include "harness/run/process/program.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/units.h"
+#include "harness/study/bundle/brief_text.h"
+#include "harness/study/bundle/read_issue.h"
 #include "harness/study/bundle/write_bundle.h"
 #include "harness/study/next_step.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
 #include "harness/verdict/check_run.h"
+#include "harness/verdict/diagnosis/find_suspects.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
@@ -42,6 +46,15 @@ std::optional<std::chrono::nanoseconds> moment_named(const std::string& at) {
   return moment;
 }
 
+bool write_brief(const Results& results, const RunDirectory& folder) try {
+  if (results.failures.empty()) return false;
+  write_file(folder.path() / brief_file, brief_text(read_issue(folder), {.run = as_typed(folder.path())}));
+  return true;
+} catch (const ConfigError& error) {  // the report needs fewer files than the steps do
+  os::log_warning("cannot write the brief: {}", error.what());
+  return false;
+}
+
 int report_run(const std::string& path, bool json, const std::string& at) {
   const auto moment = moment_named(at);
   must_exist(path);
@@ -50,17 +63,20 @@ int report_run(const std::string& path, bool json, const std::string& at) {
     throw ConfigError(fmt::format("{}: results.json is missing; run `ordeal check {}` to create it", path, path));
   }
   const std::string text = read_file(folder.results());
-  const Results results = results_from_json(text, folder.results().string());
+  Results results = results_from_json(text, folder.results().string());
   HistoryDigest history;
   if (std::filesystem::exists(folder.history())) {
     for_each_event(folder, [&](const checker::Event& event) { history.observe(event); });
+    compare_with_passed_runs(results, history, folder, load_plan(folder.plan(), {}));
     write_reports(results, history, folder, moment);
   }
+  const bool has_brief = write_brief(results, folder);
   if (json) {
     fmt::print("{}\n", text);
   } else {
     fmt::print("{}", to_summary(results, folder.report().string(), colour_on_standard_output(),
                                 headlines_of(results, history)));
+    if (has_brief) fmt::print("{:<13}{}\n", "brief", for_terminal((folder.path() / brief_file).string()));
     print_next(step_after(folder));
   }
   return static_cast<int>(exit_code_of(results.verdict));

@@ -18,7 +18,7 @@ harness_library(report
     html/log_tables.cc html/operation_explorer.cc html/report_html.cc html/run_chart.cc html/sequence.cc
     html/sequence_diagram.cc html/svg.cc html/witness_cycle.cc html/witness_timeline.cc
     terminal/status_block.cc terminal/summary.cc
-    text/consistency_words.cc text/coverage_words.cc text/evidence_text.cc text/headlines.cc text/verdict_words.cc
+    text/consistency_words.cc text/coverage_words.cc text/evidence_text.cc text/headlines.cc text/trait_words.cc text/verdict_words.cc
   LINK harness_verdict harness_markup)
 
 ordeal_test(harness_report_test PART_OF harness_test

@@ -4,7 +4,7 @@ harness_library(study
     next_step.cc
     bisect/bisect_run.cc bisect/confidence.cc bisect/git_bisect.cc
     bundle/bundle_commands.cc bundle/issue_text.cc bundle/local_paths.cc bundle/open_bundle.cc bundle/plain_steps.cc
-    bundle/read_issue.cc bundle/repeat_rates.cc bundle/target_files.cc bundle/write_bundle.cc
+    bundle/brief_text.cc bundle/read_issue.cc bundle/repeat_rates.cc bundle/target_files.cc bundle/write_bundle.cc
     explain/ablation.cc explain/causality_run.cc explain/explain_run.cc
     replay/debug_replay.cc replay/exact_replay.cc replay/replay_run.cc
     shrink/candidate.cc shrink/exact_shrink.cc shrink/fault_script.cc shrink/fault_steps.cc shrink/leads.cc

@@ -7,6 +7,7 @@
 
 #include "harness/record/results/witness_text.h"
 #include "harness/report/text/consistency_words.h"
+#include "harness/report/text/trait_words.h"
 #include "harness/spec/schema/shell_word.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
@@ -37,61 +38,6 @@ std::string markdown_list(const std::vector<std::string>& items) {
   std::string text;
   for (const std::string& item : items) text += "- " + markdown_text(item) + "\n";
   return text + "\n";
-}
-
-std::string issue_title(const Results& results) {
-  const checker::Finding& finding = *decisive_finding(results);
-  std::string title = finding.summary;
-  if (const auto& witness = finding.witness;
-      witness && witness->transactions.empty() && witness->completion.f == "read")
-    title = title.substr(0, title.find(": key "));
-  re2::RE2::GlobalReplace(&title, R"( \((event \d+|and \d+ more[^)]*|nodes/[^)]*)\))", "");
-  if (results.outage) title = results.title;
-  const std::string& version = results.build.version;
-  return elided(fmt::format("{}{}: {}", results.target, version.empty() ? "" : " " + version, title), 160);
-}
-
-// The status check has many invariants, of which the reader needs the violated one.
-std::string expected_behavior(const Results& results) {
-  constexpr std::pair<const char*, const char*> invariants[] = {
-      {"two-leaders", "Each term has at most one leader."},
-      {"states-differ", "Nodes that have applied the same entries have the same state."},
-      {"stale-entries", "A follower discards the entries that conflict with its leader's log."},
-      {"term-fell", "A node's term never decreases."},
-      {"term-forgotten", "A node's term survives a restart."},
-      {"commit-index-fell", "The commit index of a running node never decreases."},
-      {"applied-index-fell", "The applied index of a running node never decreases."},
-      {"match-index-fell", "A leader's match index for a peer never decreases within a term."},
-      {"next-index-too-low", "A leader's next index for a peer stays above the match index."},
-      {"committed-entries-missing", "A node keeps every entry that it has committed."},
-      {"commit-terms-differ", "All nodes commit the same entry at each index."},
-      {"older-term-committed",
-       "A leader advances its commit index only to an entry of its own term, because another leader can still "
-       "overwrite an older entry that is on a majority."},
-  };
-  for (const auto& [anomaly, sentence] : invariants) {
-    if (first_failure(results).is_of(checker::CheckKind::status) && first_failure(results).anomaly == anomaly)
-      return sentence;
-  }
-  const std::string promise = violated_guarantee(results);
-  return promise.empty() ? fmt::format("The check \"{}\" passes.", decisive_finding(results)->check) : promise;
-}
-
-IssueExcerpt witness_excerpt(const checker::Witness& witness) {
-  checker::History events = evidence(witness);
-  const std::size_t omitted = keep_nearest(events, witness, 12);
-  IssueExcerpt excerpt{
-      fmt::format("The {}relevant operations{}, from request to response (a process is a client; nil means no value)",
-                  omitted > 0 ? "last " : "", witness.key ? " on key " + *witness.key : ""),
-      {}};
-  for (const PairedOperation& operation : paired_operations(events)) {
-    excerpt.lines.push_back(
-        fmt::format("{:>11} to {:>11}  {} at {}: {} → {}{}", moment_text(operation.first().time),
-                    operation.completion != nullptr ? moment_text(operation.completion->time) : "never",
-                    process_text(operation.first().process), operation.node(), call_text(operation),
-                    answer_text(operation, witness), is_impossible(operation, witness) ? "   <-- wrong" : ""));
-  }
-  return excerpt;
 }
 
 std::string observed_section(const Issue& issue) {
@@ -163,9 +109,67 @@ std::string reproduce_section(const Issue& issue) {
 
 }  // namespace
 
+std::string issue_title(const Results& results) {
+  const checker::Finding& finding = *decisive_finding(results);
+  std::string title = finding.summary;
+  if (const auto& witness = finding.witness;
+      witness && witness->transactions.empty() && witness->completion.f == "read")
+    title = title.substr(0, title.find(": key "));
+  re2::RE2::GlobalReplace(&title, R"( \((event \d+|and \d+ more[^)]*|nodes/[^)]*)\))", "");
+  if (results.outage) title = results.title;
+  const std::string& version = results.build.version;
+  return elided(fmt::format("{}{}: {}", results.target, version.empty() ? "" : " " + version, title), 160);
+}
+
+// The status check has many invariants, of which the reader needs the violated one.
+std::string expected_behavior(const Results& results) {
+  constexpr std::pair<const char*, const char*> invariants[] = {
+      {"two-leaders", "Each term has at most one leader."},
+      {"states-differ", "Nodes that have applied the same entries have the same state."},
+      {"stale-entries", "A follower discards the entries that conflict with its leader's log."},
+      {"term-fell", "A node's term never decreases."},
+      {"term-forgotten", "A node's term survives a restart."},
+      {"commit-index-fell", "The commit index of a running node never decreases."},
+      {"applied-index-fell", "The applied index of a running node never decreases."},
+      {"match-index-fell", "A leader's match index for a peer never decreases within a term."},
+      {"next-index-too-low", "A leader's next index for a peer stays above the match index."},
+      {"committed-entries-missing", "A node keeps every entry that it has committed."},
+      {"commit-terms-differ", "All nodes commit the same entry at each index."},
+      {"older-term-committed",
+       "A leader advances its commit index only to an entry of its own term, because another leader can still "
+       "overwrite an older entry that is on a majority."},
+  };
+  for (const auto& [anomaly, sentence] : invariants) {
+    if (first_failure(results).is_of(checker::CheckKind::status) && first_failure(results).anomaly == anomaly)
+      return sentence;
+  }
+  const std::string promise = violated_guarantee(results);
+  return promise.empty() ? fmt::format("The check \"{}\" passes.", decisive_finding(results)->check) : promise;
+}
+
+IssueExcerpt witness_excerpt(const checker::Witness& witness) {
+  checker::History events = evidence(witness);
+  const std::size_t omitted = keep_nearest(events, witness, 12);
+  IssueExcerpt excerpt{
+      fmt::format("The {}relevant operations{}, from request to response (a process is a client; nil means no value)",
+                  omitted > 0 ? "last " : "", witness.key ? " on key " + *witness.key : ""),
+      {}};
+  for (const PairedOperation& operation : paired_operations(events)) {
+    excerpt.lines.push_back(
+        fmt::format("{:>11} to {:>11}  {} at {}: {} → {}{}", moment_text(operation.first().time),
+                    operation.completion != nullptr ? moment_text(operation.completion->time) : "never",
+                    process_text(operation.first().process), operation.node(), call_text(operation),
+                    answer_text(operation, witness), is_impossible(operation, witness) ? "   <-- wrong" : ""));
+  }
+  return excerpt;
+}
+
 std::string issue_text(const Issue& issue) {
   const Results& results = issue.results;
-  const std::string causes = results.suspects.empty() ? "" : "## Possible causes\n\n" + markdown_list(results.suspects);
+  const std::string found =
+      markdown_excerpt({"What this run did that passed runs did not", unusual_lines(first_failure(results))}) +
+      (results.suspects.empty() ? "" : markdown_list(results.suspects));
+  const std::string causes = found.empty() ? "" : "## Possible causes\n\n" + found;
   const std::string text = fmt::format("# {}\n\n## Expected\n\n{}\n\n", markdown_text(issue_title(results)),
                                        markdown_text(expected_behavior(results))) +
                            observed_section(issue) + steps_section(issue) + causes + versions_section(issue) +

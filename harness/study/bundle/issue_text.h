@@ -31,4 +31,9 @@ struct Issue {
 
 std::string issue_text(const Issue& issue);
 
+// Parts of it, as plain text.
+std::string issue_title(const Results& results);
+std::string expected_behavior(const Results& results);
+IssueExcerpt witness_excerpt(const checker::Witness& witness);
+
 }  // namespace ordeal::harness

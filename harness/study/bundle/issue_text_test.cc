@@ -6,6 +6,7 @@
 #include "harness/report/testing/text_parts.h"
 #include "harness/spec/plan/concrete_fault.h"
 #include "harness/spec/script/scenario.h"
+#include "harness/study/bundle/brief_text.h"
 #include "harness/study/bundle/plain_steps.h"
 
 namespace ordeal::harness {
@@ -19,6 +20,23 @@ TEST(IssueText, NamesTheViolatedInvariantKeepsTextAsTextAndInventsNoRate) {
   complete_stored(issue.results);
   const std::string text = issue_text(issue);
   for (const char* part : {"term never decreases", R"(\<b>\[x](y) # z)", "\n    ``` # z\n", "Not measured."})
+    EXPECT_TRUE(contains(text, part)) << part << " in " << text;
+}
+
+TEST(Brief, KeepsTheViolationTheUnusualLinesTheLastStepAndTheCommandsWithinAHundredLines) {
+  const std::vector<std::string> many(500, "a\nb");
+  Issue issue{.steps = many};
+  issue.steps.emplace_back("Kill n3.");
+  issue.results.fingerprint = "status/term-fell/links";
+  issue.results.findings = {{"status", checker::Verdict::invalid, "the term of n1 fell", many}};
+  issue.results.suspects = many;
+  complete_stored(issue.results);
+  issue.results.failures[0].unusual.assign(10, {.node = "n1", .file = "stderr.log", .line = 7, .example = "lost vote"});
+  issue.results.failures.resize(50, issue.results.failures[0]);
+  const std::string text = brief_text(issue, {.run = "my run", .heading = many});
+  EXPECT_LE(std::ranges::count(text, '\n'), 100);
+  for (const char* part :
+       {"the term of n1 fell", "nodes/n1/stderr.log:7: lost vote", "501. Kill n3.", "ordeal replay 'my run' --binary"})
     EXPECT_TRUE(contains(text, part)) << part << " in " << text;
 }
 

@@ -23,6 +23,7 @@
 #include "harness/run/process/program.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/shell_word.h"
+#include "harness/study/bundle/brief_text.h"
 #include "harness/study/bundle/open_bundle.h"
 #include "harness/study/bundle/read_issue.h"
 #include "harness/study/bundle/target_files.h"
@@ -291,6 +292,7 @@ WrittenBundle write_bundle(const RunDirectory& run, const BundleOptions& options
                                         program.filename().string()));
   }
   stage.write("ISSUE.md", issue_text(issue));
+  stage.write(brief_file, brief_text(issue, {.run = archive}));
   written.issue = read_file(staged.path() / "ISSUE.md");
   pack_directory(staged.path(), options.archive);
   return written;
