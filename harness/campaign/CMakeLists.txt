@@ -17,6 +17,7 @@ harness_library(campaign
     shards/death_watch.cc shards/merge.cc shards/move_directory.cc shards/run_on_slurm.cc shards/shards.cc
     shards/slurm.cc
     summary/campaign_report.cc summary/campaign_summary.cc summary/dead_links.cc summary/failure_groups.cc
+    summary/bug_files.cc summary/bug_identity.cc summary/bug_words.cc summary/shared_traits.cc
     summary/known_failures.cc summary/outcome.cc summary/regressions.cc summary/summary_html.cc
     summary/search_depth.cc summary/summary_texts.cc summary/trend_plot.cc
     sweep/attempts.cc sweep/campaign_sweeps.cc sweep/journal.cc sweep/run_sweep.cc sweep/sweep.cc sweep/sweep_report.cc

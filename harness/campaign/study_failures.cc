@@ -8,6 +8,7 @@
 #include "harness/batch/trial.h"
 #include "harness/cluster/probes/probe_cache.h"
 #include "harness/record/directory/recorded_run.h"
+#include "harness/report/write_reports.h"
 #include "harness/run/process/interruption.h"
 #include "harness/study/explain/causality_run.h"
 #include "harness/study/explain/explain_run.h"
@@ -68,6 +69,7 @@ void shrink_failure(const Campaign& campaign, const RunRow& run, const RunDirect
                     std::ptrdiff_t waiting, CampaignIndex& index) {
   const auto is_over = [&] { return interrupted() || Clock::now() >= end; };
   if (is_over() || !run.shrunk.empty()) return;
+  refresh_suspects(folder);  // its unusual lines identify the bug
   const RecordedRun recorded = can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
   if (!why_not_shrunk(recorded).empty()) return;
   const auto say = [&](const std::string& line) { os::log_info("shrinking run {}: {}", run_label(run.number), line); };

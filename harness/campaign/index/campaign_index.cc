@@ -76,6 +76,8 @@ constexpr const char* migrations[] = {
     R"(UPDATE run SET plan = 'random' WHERE plan IN ('drawn', 'varied');
        UPDATE campaign SET definition = replace(replace(definition, '; drawn ', '; random '), '; varied ', '; random ');)",
     "ALTER TABLE run DROP COLUMN former_fingerprints;",
+    R"(ALTER TABLE known ADD COLUMN log TEXT NOT NULL DEFAULT '';
+       CREATE TABLE bug (name, id, target, first_seen, promises, lines, runs, campaign, PRIMARY KEY (name, id));)",
 };
 constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
 
@@ -239,14 +241,14 @@ void CampaignIndex::begin_attempt(std::int64_t campaign, const std::vector<Known
   database_.run("DELETE FROM problem WHERE campaign = ?", campaign);
   database_.run("DELETE FROM known WHERE campaign = ?", campaign);
   for (const KnownFailure& one : known) {
-    database_.run("INSERT INTO known VALUES (?, ?, ?, ?)", campaign, one.failure, one.link, one.until);
+    database_.run("INSERT INTO known VALUES (?, ?, ?, ?, ?)", campaign, one.failure, one.link, one.until, one.log);
   }
   transaction.commit();
 }
 
 std::vector<KnownFailure> CampaignIndex::known_failures(std::int64_t campaign) {
-  return database_.prepare("SELECT failure, link, until FROM known WHERE campaign = ? ORDER BY rowid", campaign)
-      .rows(&KnownFailure::failure, &KnownFailure::link, &KnownFailure::until);
+  return database_.prepare("SELECT failure, link, until, log FROM known WHERE campaign = ? ORDER BY rowid", campaign)
+      .rows(&KnownFailure::failure, &KnownFailure::link, &KnownFailure::until, &KnownFailure::log);
 }
 
 void CampaignIndex::add_problem(std::int64_t campaign, const Problem& problem) {
@@ -257,6 +259,27 @@ void CampaignIndex::add_problem(std::int64_t campaign, const Problem& problem) {
 std::vector<Problem> CampaignIndex::problems(std::int64_t campaign) {
   return database_.prepare("SELECT kind, subject, text FROM problem WHERE campaign = ? ORDER BY rowid", campaign)
       .rows(&Problem::kind, &Problem::subject, &Problem::text);
+}
+
+void CampaignIndex::record_bug(const CampaignRow& campaign, const RecordedBug& bug) {
+  database_.run(
+      "INSERT INTO bug VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) "
+      "ON CONFLICT DO UPDATE SET promises = ?5, lines = ?6, runs = ?7 WHERE ?7 >= runs",
+      campaign.name, bug.id, bug.target, bug.first_seen, to_json_line(bug.promises), to_json_line(bug.lines), bug.runs,
+      campaign.id);
+}
+
+std::vector<RecordedBug> CampaignIndex::recorded_bugs(const std::string& campaign_name) {
+  Statement rows = database_.prepare(
+      "SELECT id, target, first_seen, promises, lines, runs, campaign FROM bug WHERE name = ?", campaign_name);
+  std::vector<RecordedBug> bugs;
+  std::string promises, lines;
+  for (RecordedBug bug; rows.next(bug.id, bug.target, bug.first_seen, promises, lines, bug.runs, bug.campaign);) {
+    bug.promises = from_json<std::vector<std::string>>(promises, {database_.file()});
+    bug.lines = from_json<std::vector<std::string>>(lines, {database_.file()});
+    bugs.push_back(bug);
+  }
+  return bugs;
 }
 
 void CampaignIndex::set_git_build(std::int64_t campaign, const GitBuild& build) {

@@ -14,6 +14,7 @@
 #include "harness/campaign/coverage/code_coverage.h"
 #include "harness/campaign/index/database.h"
 #include "harness/campaign/index/problem.h"
+#include "harness/campaign/index/recorded_bug.h"
 #include "harness/campaign/summary/known_failures.h"
 #include "harness/record/results/rate.h"
 #include "harness/record/results/results.h"
@@ -190,6 +191,10 @@ class CampaignIndex {
   // Keeps the first problem of each kind and subject.
   void add_problem(std::int64_t campaign, const Problem& problem);
   std::vector<Problem> problems(std::int64_t campaign);
+
+  // Of two records with the same id, the one with more runs describes the bug.
+  void record_bug(const CampaignRow& campaign, const RecordedBug& bug);
+  std::vector<RecordedBug> recorded_bugs(const std::string& campaign_name);
 
   void set_git_build(std::int64_t campaign, const GitBuild& build);
   std::vector<GitBuild> git_builds(std::int64_t campaign);

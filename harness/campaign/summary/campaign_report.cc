@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include "harness/campaign/shards/death_watch.h"
+#include "harness/campaign/summary/bug_files.h"
 #include "harness/campaign/summary/dead_links.h"
 #include "harness/campaign/summary/outcome.h"
 #include "harness/campaign/summary/search_depth.h"
@@ -130,6 +131,7 @@ int run_and_report(const Publication& to, const std::function<CampaignSummary()>
   if (!night.campaign.folder.empty()) {
     const fs::path folder = fs::absolute(to.store) / night.campaign.folder;
     shown_folder = as_typed(folder);
+    write_bug_files(night, fs::absolute(to.store));
     night.next_command = command_after(night, to.store, to.arguments);
     if (const std::string error = write_campaign_files(night, folder); !error.empty()) {
       night.recorded_problems.push_back({.kind = ProblemKind::aborted, .subject = "reports", .text = error});

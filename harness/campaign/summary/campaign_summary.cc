@@ -13,6 +13,7 @@
 #include "checker/coverage/situations.h"
 #include "harness/campaign/build_identity.h"
 #include "harness/campaign/numbered_run.h"
+#include "harness/campaign/summary/bug_identity.h"
 #include "harness/campaign/summary/regressions.h"
 #include "harness/campaign/sweep/campaign_sweeps.h"
 #include "harness/text/escape.h"
@@ -30,8 +31,10 @@ std::string month_before(const std::string& today) {
 }
 
 std::vector<FailureGroup> groups_of(const std::vector<RunRow>& runs, const std::vector<KnownFailure>& known,
-                                    const std::string& today) {
-  return group_failures(runs, [&](const RunFailure& failure) { return find_known(known, failure, today) != nullptr; });
+                                    const std::string& today, const std::filesystem::path& campaign) {
+  return group_failures(runs,
+                        {.find_known = [&](const RunFailure& one) { return find_known(known, one, today); },
+                         .passed_runs = [&](const std::string& target) { return passed_runs_near(campaign, target); }});
 }
 
 std::vector<TrendRow> trend_of(const CampaignRow& night, const std::vector<RunRow>& runs) {
@@ -119,14 +122,19 @@ void count_situations(CampaignIndex& index, CampaignSummary& night) {
 void sort_out_known(const std::vector<KnownFailure>& known, const std::string& today, CampaignIndex& index,
                     CampaignSummary& night) {
   const std::vector<SeenFailure> seen = index.failures_seen(night.campaign.name);
+  std::ranges::stable_sort(night.failures, std::greater(), &FailureGroup::run_count);
+  const std::vector<RecordedBug> recorded = index.recorded_bugs(night.campaign.name);
+  identify_bugs(night.failures, recorded);
+  std::int64_t first_with_bugs = night.campaign.id;
+  for (const RecordedBug& bug : recorded) first_with_bugs = std::min(first_with_bugs, bug.campaign);
   for (FailureGroup& group : night.failures) {
-    if (const KnownFailure* found = find_known(known, group.runs.front().failures.front(), today))
-      group.link = found->link;
-    group.seen_before = std::ranges::all_of(group.runs, [&](const RunRow& run) {
+    // Campaigns of earlier versions have recorded only fingerprints.
+    const auto is_older = [&](const RunRow& run) {
       return std::ranges::any_of(seen, [&](const SeenFailure& one) {
-        return one.first_campaign != night.campaign.id && one.fingerprint == run.fingerprint;
+        return one.first_campaign != 0 && one.first_campaign < first_with_bugs && one.fingerprint == run.fingerprint;
       });
-    });
+    };
+    group.seen_before = group.first_seen < night.campaign.started || std::ranges::all_of(group.runs, is_older);
   }
   std::ranges::stable_sort(night.failures, {}, [](const FailureGroup& group) {
     return std::tuple(group.is_known, urgency_of(group.runs.front().failures.front()), group.seen_before,
@@ -139,7 +147,8 @@ void sort_out_known(const std::vector<KnownFailure>& known, const std::string& t
       return fingerprint_matches(one.failure, failure.fingerprint) && failure.last_seen >= long_ago;
     });
     const auto is_listed = [&](const FailureGroup& group) {
-      return fingerprint_matches(one.failure, group.fingerprint);
+      return std::ranges::any_of(
+          group.runs, [&](const RunRow& run) { return find_known({one}, run.failures.front(), today) != nullptr; });
     };
     if (!one.until.empty() && today > one.until) {
       night.expired.push_back(one);
@@ -187,7 +196,7 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
   }
   night.workloads = {workloads.begin(), workloads.end()};
   night.avoided = index.avoided(campaign.id);
-  night.failures = groups_of(runs, known, today);
+  night.failures = groups_of(runs, known, today, index.store() / night.campaign.folder);
   sort_out_known(known, today, index, night);
   night.faults = index.coverage(campaign.id, Covered::faults);
   for (const CoverageRow& row : index.coverage(campaign.id, Covered::missing))
@@ -231,7 +240,8 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
 std::vector<FailureGroup> failures_of(CampaignIndex& index, const CampaignRow& campaign,
                                       const std::vector<KnownFailure>& known, const std::string& today) {
   CampaignSummary night{.campaign = campaign};
-  night.failures = groups_of(index.find_runs({.campaign = campaign.id, .verdict = "failed"}, INT32_MAX), known, today);
+  night.failures = groups_of(index.find_runs({.campaign = campaign.id, .verdict = "failed"}, INT32_MAX), known, today,
+                             index.store() / campaign.folder);
   if (!night.failures.empty()) sort_out_known(known, today, index, night);
   return std::move(night.failures);
 }

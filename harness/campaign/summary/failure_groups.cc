@@ -1,97 +1,195 @@
 #include "harness/campaign/summary/failure_groups.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 #include <map>
 #include <tuple>
 
+#include "harness/campaign/summary/shared_traits.h"
+#include "harness/text/quantities.h"
+#include "harness/verdict/diagnosis/broken_promise.h"
+
 namespace ordeal::harness {
 namespace {
 
-// By its own experiments, or else by its recorded faults. A transfer that a step requests is not among those.
-bool may_need(const RunRow& run, const std::string& kind) {
-  if (!run.cause.needed_faults.empty()) return run.cause.needed_faults.contains(kind);
-  const bool restarted =
-      run.faults.contains("power-failure") || run.faults.contains("stop") || run.faults.contains("crash-loop");
-  return kind == no_fault_needed || run.faults.contains(kind) || (kind == "kill" && restarted);
+using RunNumbers = std::set<std::uint64_t>;
+
+struct Cluster {
+  BrokenPromise promise{};
+  std::vector<RunRow> rows{};
+  std::set<std::string> promises{};
+  std::vector<std::string> reasons{};
+  std::string telltale{};
+  bool is_part = false;  // of the runs with this promise
+};
+
+std::string full_name(const BrokenPromise& promise) {
+  return promise.variant.empty() ? promise.name : promise.name + "/" + promise.variant;
 }
 
-std::size_t faults_needed_by(const RunRow& run) {
-  return run.cause.needed_faults.size() - run.cause.needed_faults.count(no_fault_needed);
+std::uint64_t count_runs(const std::vector<RunRow>& rows) {
+  RunNumbers numbers;
+  for (const RunRow& row : rows) numbers.insert(row.number);
+  return numbers.size();
 }
 
-std::string group_name(const RunRow& run, const std::vector<RunRow>& explained) {
-  const RunFailure& failure = run.failures.front();
-  if (failure.kind != FailureKind::inconsistency && failure.kind != FailureKind::outage) return failure.symptom;
-  for (const RunRow& example : explained) {
-    const std::set<std::string>& needed = example.cause.needed_faults;
-    const auto is_missing = [&](const std::string& kind) { return !may_need(run, kind); };
-    if (example.build == run.build && example.failures.front().kind == failure.kind &&
-        std::ranges::none_of(needed, is_missing))
-      return fmt::format("{}, needs {}", failure.family(),
-                         needed.contains(no_fault_needed) ? "no fault" : fmt::to_string(fmt::join(needed, " and ")));
+RunRow row_of_failure(RunRow row, std::size_t at) {
+  row.failures = {row.failures[at]};
+  if (at == 0) return row;
+  const RunFailure& failure = row.failures.front();
+  row.is_further_failure = true;
+  std::tie(row.fingerprint, row.symptom, row.why) = std::tie(failure.fingerprint, failure.symptom, failure.summary);
+  row.cause = {};
+  row.replays = {};
+  row.shrunk = row.shrunk_to = "";
+  return row;
+}
+
+// The failures of one target that the same `known` entry covers, or none.
+class Grouping {
+ public:
+  void add_run(const std::vector<RunRow>& rows) {
+    std::vector<BrokenPromise> promises;
+    std::optional<BrokenPromise> nearest;  // of the inconsistencies
+    for (const RunRow& row : rows) {
+      const BrokenPromise& promise = promises.emplace_back(broken_promise(row.failures.front()));
+      shown_[full_name(promise)].insert(row.number);
+      if (is_inconsistency(row) && (!nearest || promise.distance < nearest->distance)) nearest = promise;
+    }
+    for (std::size_t at = 0; at < rows.size(); ++at) {
+      const BrokenPromise& promise = is_inconsistency(rows[at]) ? *nearest : promises[at];
+      const std::string name = full_name(promise);
+      by_promise_.try_emplace(name, Cluster{.promise = promise, .promises = {name}})
+          .first->second.rows.push_back(rows[at]);
+    }
+    ++failed_;
   }
-  return failure.symptom;
-}
 
-std::vector<RunRow> rows_by_failure(const RunRow& run) {
-  std::vector<RunRow> rows(run.failures.size(), run);
-  for (std::size_t at = 0; at < rows.size(); ++at) {
-    RunRow& row = rows[at];
-    const RunFailure& failure = run.failures[at];
-    row.failures = {failure};
-    if (at == 0) continue;
-    row.is_further_failure = true;
-    std::tie(row.fingerprint, row.symptom, row.why) = std::tie(failure.fingerprint, failure.symptom, failure.summary);
-    row.cause = {};
-    row.replays = {};
-    row.shrunk = row.shrunk_to = "";
+  std::vector<Cluster> clusters(const PassedRuns& passed) && {
+    std::vector<Cluster> all;
+    for (auto& [name, cluster] : by_promise_) {
+      const std::vector<std::string> common = lines_of_all(cluster.rows, passed);
+      std::vector<std::vector<RunRow>> parts = split_by_evidence(std::move(cluster.rows), passed);
+      for (std::vector<RunRow>& rows : parts) {
+        Cluster& part = all.emplace_back(Cluster{.promise = cluster.promise, .promises = cluster.promises});
+        part.is_part = parts.size() > 1;
+        for (const std::string& line : lines_of_all(rows, passed)) {
+          if (!part.is_part || std::ranges::count(common, line) == 0) part.telltale = line;
+        }
+        part.rows = std::move(rows);
+      }
+    }
+    std::ranges::stable_sort(all, std::greater(), [](const Cluster& one) { return count_runs(one.rows); });
+    std::vector<Cluster> joined;
+    for (const Cluster& cluster : all) {
+      std::string reason;
+      const auto larger = std::ranges::find_if(joined, [&](const Cluster& other) {
+        return !(reason = reason_to_join(cluster, other, passed.runs + failed_)).empty();
+      });
+      if (larger == joined.end()) {
+        joined.push_back(cluster);
+        continue;
+      }
+      larger->rows.insert(larger->rows.end(), cluster.rows.begin(), cluster.rows.end());
+      if (larger->telltale != cluster.telltale) larger->telltale.clear();
+      larger->promises.insert(full_name(cluster.promise));
+      larger->reasons.push_back(fmt::format("“{}” is included, because {}.", cluster.promise.title, reason));
+    }
+    return joined;
   }
-  return rows;
+
+ private:
+  static bool is_inconsistency(const RunRow& row) {
+    const FailureKind kind = row.failures.front().kind;
+    return kind == FailureKind::inconsistency || kind == FailureKind::states_differ;
+  }
+
+  // Empty: they stay apart.
+  std::string reason_to_join(const Cluster& small, const Cluster& large, std::uint64_t all_runs) const {
+    if (large.promises.contains(full_name(small.promise))) return "";  // they were split
+    if (!small.telltale.empty() && small.telltale == large.telltale) return "its runs logged the same unusual line";
+    if (small.is_part || large.is_part) return "";
+    std::vector<const BrokenPromise*> siblings;
+    for (const auto& [name, other] : by_promise_) {
+      if (other.promise.name == small.promise.name && other.promise.variant != small.promise.variant)
+        siblings.push_back(&other.promise);
+      if (!small.promise.variant.empty() && other.promise.variant == small.promise.variant &&
+          large.promises.contains(name))
+        return "the circumstance is the same";
+    }
+    if (siblings.size() == 1 && (small.promise.variant.empty() || siblings[0]->variant.empty()) &&
+        large.promises.contains(full_name(*siblings[0])))
+      return "it is the same failure, and its circumstance is not observed in every run";
+    RunNumbers of_large;
+    for (const std::string& name : large.promises) of_large.insert(shown_.at(name).begin(), shown_.at(name).end());
+    const RunNumbers& of_small = shown_.at(full_name(small.promise));
+    const auto both = static_cast<std::uint64_t>(
+        std::ranges::count_if(of_small, [&](std::uint64_t run) { return of_large.contains(run); }));
+    // A bug that fails most runs accompanies any other.
+    const double chance = std::pow(static_cast<double>(of_large.size()) / static_cast<double>(all_runs), both);
+    if (both < 2 || both * 2 < std::min(of_small.size(), of_large.size()) || chance > 0.1) return "";
+    return fmt::format("{} show both", counted(both, "run"));
+  }
+
+  std::map<std::string, Cluster> by_promise_;
+  std::map<std::string, RunNumbers> shown_;  // by promise, also where another one was nearer to the cause
+  std::uint64_t failed_ = 0;
+};
+
+FailureGroup group_of(Cluster cluster, const KnownFailure* entry, const PassedRuns& passed) {
+  std::ranges::stable_sort(cluster.rows, {}, [&](const RunRow& run) {
+    const bool is_typical = full_name(broken_promise(run.failures.front())) == full_name(cluster.promise);
+    return std::tuple(run.is_further_failure, run.cause.needs.empty(), !is_shrunk(run), -static_cast<int>(run.kept),
+                      !is_typical, run.bytes);
+  });
+  FailureGroup group{.fingerprint = cluster.rows.front().fingerprint,
+                     .is_known = entry != nullptr,
+                     .link = entry != nullptr ? entry->link : "",
+                     .name = full_name(cluster.promise),
+                     .title = cluster.promise.title,
+                     .first_seen = std::ranges::min_element(cluster.rows, {}, &RunRow::started)->started,
+                     .promises = std::move(cluster.promises),
+                     .reasons = std::move(cluster.reasons),
+                     .shared = shared_traits(cluster.rows, passed),
+                     .lines = lines_of_all(cluster.rows, passed),
+                     .telltale = cluster.telltale,
+                     .compared_with = passed.runs,
+                     .entry = entry != nullptr ? *entry : KnownFailure()};
+  group.runs = std::move(cluster.rows);
+  if (cluster.is_part) {
+    group.reasons.emplace_back(
+        "Other runs with this failure logged other lines or lack a needed fault, and are listed apart.");
+    if (!group.telltale.empty()) group.title += fmt::format(", after “{}”", group.telltale);
+  }
+  return group;
 }
 
 }  // namespace
 
 std::uint64_t FailureGroup::run_count() const {
-  std::set<std::uint64_t> numbers;
-  for (const RunRow& run : runs) numbers.insert(run.number);
-  return numbers.size();
+  return count_runs(runs);
 }
 
 bool is_shrunk(const RunRow& run) {
   return !run.shrunk.empty() && run.kept != Kept::nothing;
 }
 
-std::vector<FailureGroup> group_failures(const std::vector<RunRow>& runs,
-                                         const std::function<bool(const RunFailure&)>& is_known) {
-  std::vector<RunRow> explained;
-  std::ranges::copy_if(runs, std::back_inserter(explained), [&](const RunRow& run) {
-    return !run.cause.needed_faults.empty() && !is_known(run.failures.at(0));
-  });
-  // What needs fewer faults explains more runs.
-  std::ranges::stable_sort(explained, {}, faults_needed_by);
-  std::map<std::pair<bool, std::string>, std::vector<RunRow>> members;
+std::vector<FailureGroup> group_failures(const std::vector<RunRow>& runs, const GroupingContext& context) {
+  std::map<std::pair<std::string, const KnownFailure*>, Grouping> groupings;  // by target and entry
   for (const RunRow& run : runs) {
-    std::string of_inconsistencies;
-    for (const RunRow& row : rows_by_failure(run)) {
-      const bool known = is_known(row.failures.front());
-      std::string name = known ? row.fingerprint : group_name(row, explained);
-      if (!known && row.failures.front().kind == FailureKind::inconsistency)
-        name = of_inconsistencies = of_inconsistencies.empty() ? name : of_inconsistencies;
-      members[{known, name}].push_back(row);
-    }
+    std::map<const KnownFailure*, std::vector<RunRow>> by_entry;
+    for (std::size_t at = 0; at < run.failures.size(); ++at)
+      by_entry[context.find_known(run.failures[at])].push_back(row_of_failure(run, at));
+    for (const auto& [entry, rows] : by_entry) groupings[{run.target, entry}].add_run(rows);
   }
   std::vector<FailureGroup> groups;
-  for (auto& [key, group] : members) {
-    std::ranges::stable_sort(group, {}, [](const RunRow& run) {
-      return std::tuple(run.is_further_failure, run.cause.needs.empty(), run.cause.needed_faults.empty(),
-                        faults_needed_by(run), !is_shrunk(run), -static_cast<int>(run.kept), run.bytes);
-    });
-    const std::string fingerprint = group.front().fingerprint;
-    groups.push_back({.fingerprint = fingerprint, .runs = std::move(group), .is_known = key.first, .name = key.second});
+  for (auto& [key, grouping] : groupings) {
+    const PassedRuns passed = context.passed_runs(key.first);
+    for (Cluster& cluster : std::move(grouping).clusters(passed))
+      groups.push_back(group_of(std::move(cluster), key.second, passed));
   }
   return groups;
 }
@@ -102,7 +200,8 @@ std::vector<FailureGroup> split_by_fingerprint(const FailureGroup& group) {
     auto part = std::ranges::find(parts, run.fingerprint, &FailureGroup::fingerprint);
     if (part == parts.end())
       part = parts.insert(
-          part, {run.fingerprint, {}, group.is_known, group.link, group.seen_before, group.name, group.bisect});
+          part,
+          {run.fingerprint, {}, group.is_known, group.link, group.seen_before, group.name, group.bisect, group.id});
     part->runs.push_back(run);
   }
   return parts;

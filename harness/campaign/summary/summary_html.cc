@@ -7,6 +7,7 @@
 #include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
 #include "harness/campaign/numbered_run.h"
+#include "harness/campaign/summary/bug_words.h"
 #include "harness/campaign/summary/outcome.h"
 #include "harness/campaign/summary/search_depth.h"
 #include "harness/campaign/summary/summary_reports.h"
@@ -43,28 +44,41 @@ TemplateList fingerprint_items(const FailureGroup& group, const char* run_page) 
   return items;
 }
 
-Markup failure_part(const FailureGroup& group, const char* run_page) {
+TemplateList text_items(const std::vector<std::string>& texts) {
+  TemplateList items;
+  for (const std::string& text : texts) items.push_back({{"text", text}});
+  return items;
+}
+
+Markup failure_part(const FailureGroup& group, const CampaignSummary& night, const char* run_page) {
   const RunRow& best = group.runs.front();
   std::set<std::string> builds;
   for (const RunRow& run : group.runs) builds.insert(run.build);
   const bool web = group.link.starts_with("https://") || group.link.starts_with("http://");
   const std::string shrunk = url_path(folder_name(best) + "/" + best.shrunk);
-  return render("campaign.html#failure", {{"style", group.is_known ? "unknown" : "invalid"},
-                                          {"status", status_of(group)},
-                                          {"bisect", group.bisect},
-                                          {"name", group.name},
-                                          {"why", elided(best.why, 2000)},
-                                          {"count", counted(group.run_count(), "run")},
-                                          {"builds", fmt::to_string(fmt::join(builds, ", "))},
-                                          {"plan", best.plan},
-                                          {"fingerprints", fingerprint_items(group, run_page)},
-                                          {"needs", best.cause.needs},
-                                          {"repeatability", best.cause.repeatability},
-                                          {"guess", best.cause.guess},
-                                          {"tracker", web ? hyperlink(group.link, group.link) : group.link},
-                                          {"replays", best.replays.runs > 0 ? to_string(best.replays) : ""},
-                                          {"shrunk", is_shrunk(best) ? hyperlink(shrunk, best.shrunk) : ""},
-                                          {"shrunk_to", best.shrunk_to}});
+  return render("campaign.html#failure",
+                {{"style", group.is_known ? "unknown" : "invalid"},
+                 {"status", status_of(group)},
+                 {"bisect", group.bisect},
+                 {"id", group.id},
+                 {"title", group.title},
+                 {"first_seen", group.first_seen},
+                 {"evidence", text_items(evidence_words(group))},
+                 {"run", run_link(best, run_page)},
+                 {"brief", best.kept == Kept::nothing ? "" : hyperlink(brief_name(group), "brief in plain text")},
+                 {"known_entry", known_entry_text(group)},
+                 {"why", elided(best.why, 2000)},
+                 {"rate", rate_words(group, night)},
+                 {"builds", fmt::to_string(fmt::join(builds, ", "))},
+                 {"plan", best.plan},
+                 {"fingerprints", fingerprint_items(group, run_page)},
+                 {"needs", best.cause.needs},
+                 {"repeatability", best.cause.repeatability},
+                 {"guess", best.cause.guess},
+                 {"tracker", web ? hyperlink(group.link, group.link) : group.link},
+                 {"replays", best.replays.runs > 0 ? to_string(best.replays) : ""},
+                 {"shrunk", is_shrunk(best) ? hyperlink(shrunk, best.shrunk) : ""},
+                 {"shrunk_to", best.shrunk_to}});
 }
 
 Markup named_item(std::string_view name, const std::string& text) {
@@ -146,7 +160,8 @@ TemplateList failure_sentences(const CampaignSummary& night, const char* run_pag
   TemplateList items;
   for (const FailureGroup& group : night.failures) {
     items.push_back({{"status", status_of(group)},
-                     {"why", elided(group.runs.front().why, 220)},
+                     {"id", group.id},
+                     {"title", elided(group.title, 220)},
                      {"count", counted(group.run_count(), "run")},
                      {"run", run_link(group.runs.front(), run_page)}});
   }
@@ -188,7 +203,7 @@ Markup to_sections(const CampaignSummary& night, const char* run_page) {
   const CampaignOutcome outcome = outcome_of(night);
   Markup problems, failures, not_seen, expired;
   for (const Problem& problem : outcome.problems) problems += named_item(problem_name(problem.kind), problem.text);
-  for (const FailureGroup& group : night.failures) failures += failure_part(group, run_page);
+  for (const FailureGroup& group : night.failures) failures += failure_part(group, night, run_page);
   for (const auto& [known, is_long_unused] : night.unused_known)
     not_seen += named_item(known.failure + (is_long_unused ? ", for 30 days" : ""), known.link);
   for (const KnownFailure& known : night.expired) expired += named_item(known.failure, known.link);
@@ -210,6 +225,7 @@ Markup to_sections(const CampaignSummary& night, const char* run_page) {
                  {"trend", trend_plot(night.trend)},
                  {"failures", failures},
                  {"avoided", avoided_runs(night)},
+                 {"broad_entries", text_items(broad_entry_words(night.failures))},
                  {"has_known", !not_seen.empty() || !expired.empty()},
                  {"not_seen", not_seen},
                  {"expired", expired},

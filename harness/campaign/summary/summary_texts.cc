@@ -10,6 +10,7 @@
 
 #include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
+#include "harness/campaign/summary/bug_words.h"
 #include "harness/campaign/summary/outcome.h"
 #include "harness/campaign/summary/search_depth.h"
 #include "harness/campaign/summary/summary_reports.h"
@@ -131,6 +132,26 @@ json::value json_of(const RunRow& run) {
           {"shrunk_to", valid_utf8(run.shrunk_to)}};
 }
 
+json::value json_of(const FailureGroup& bug, const CampaignRow& campaign) {
+  const JsonWriter encode;
+  std::set<std::string> fingerprints;
+  std::set<std::uint64_t> numbers;
+  json::array runs;
+  for (const RunRow& run : bug.runs) {
+    fingerprints.insert(run.fingerprint);
+    if (numbers.insert(run.number).second) runs.push_back(json_of(run));
+  }
+  return {{"id", bug.id},
+          {"title", valid_utf8(bug.title)},
+          {"status", status_of(bug)},
+          {"first_seen", bug.first_seen},
+          {"fingerprints", encode(std::vector(fingerprints.begin(), fingerprints.end()))},
+          {"evidence", encode(evidence_words(bug))},
+          {"known_entry", valid_utf8(known_entry_text(bug))},
+          {"brief", bug.runs.front().kept == Kept::nothing ? "" : valid_utf8(campaign.folder + "/" + brief_name(bug))},
+          {"runs", std::move(runs)}};
+}
+
 json::array json_of(const std::vector<CoverageRow>& rows, const char* counted) {
   json::array all;
   for (const CoverageRow& row : rows) {
@@ -228,8 +249,10 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
   text += failed_plans_markdown(night);
   for (const FailureGroup& group : night.failures) {
     const RunRow& best = group.runs.front();
-    text += fmt::format("\n- {} {}, {}: {}\n", status_of(group), code(group.name), counted(group.run_count(), "run"),
-                        code(best.why));
+    text += fmt::format("\n- {} bug {}, in {}: {}\n  - {}\n", status_of(group), group.id, rate_words(group, night),
+                        plain_or_code(group.title, " ,:"), code(best.why));
+    for (const std::string& sentence : evidence_words(group))
+      text += fmt::format("  - {}\n", plain_or_code(sentence, " ,.:()-"));
     if (!group.link.empty()) text += fmt::format("  - {}\n", plain_or_code(group.link, ":/.-#?="));
     if (!best.cause.needs.empty())
       text += fmt::format("  - needs, by experiment: {}\n", plain_or_code(best.cause.needs, " ,;:-()"));
@@ -237,7 +260,7 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
     std::vector<std::string> fingerprints;
     for (const FailureGroup& part : split_by_fingerprint(group))
       fingerprints.push_back(fmt::format("{} ({})", code(part.fingerprint), part.runs.size()));
-    if (group.name != group.fingerprint) text += fmt::format("  - fingerprints: {}\n", fmt::join(fingerprints, ", "));
+    text += fmt::format("  - fingerprints: {}\n", fmt::join(fingerprints, ", "));
     if (!best.cause.repeatability.empty())
       text += fmt::format("  - {}\n", plain_or_code(best.cause.repeatability, " ,.:"));
     if (best.replays.runs > 0) text += fmt::format("  - failed replays: {}\n", to_string(best.replays));
@@ -248,8 +271,10 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
     if (!group.bisect.empty()) text += fmt::format("  - find the commit: {}\n", code(group.bisect));
     if (best.kept != Kept::nothing) {
       text += fmt::format("  - {}\n", code(fmt::format("{}/{}/report.html", folder, folder_name(best))));
+      text += fmt::format("  - brief: {}\n", code(folder + "/" + brief_name(group)));
     }
   }
+  for (const std::string& sentence : broad_entry_words(night.failures)) text += fmt::format("\n- {}\n", code(sentence));
   for (const AvoidedFeature& one : night.avoided) {
     text += fmt::format("\n- avoided {} {} (build: {}), because {}\n", counted(one.runs, "run"),
                         plain_or_code(one.feature, " -:"), plain_or_code(one.build, " -"),
@@ -271,11 +296,12 @@ std::string to_junit(const CampaignSummary& night) {
   std::vector<JunitCase> cases;
   for (const FailureGroup& group : night.failures) {
     const RunRow& best = group.runs.front();
-    cases.push_back({.name = group.fingerprint,
-                     .element = group.is_known ? "skipped" : "failure",
-                     .message = group.is_known ? "known: " + group.link : best.why,
-                     .text = fmt::format("{} of build {}, plan {}, seed {}; {}", counted(group.run_count(), "run"),
-                                         best.build, best.plan, best.seed, best.folder)});
+    cases.push_back(
+        {.name = fmt::format("{} (bug {})", group.name, group.id),
+         .element = group.is_known ? "skipped" : "failure",
+         .message = group.is_known ? "known: " + group.link : best.why,
+         .text = fmt::format("{}; {}\n{} of build {}, plan {}, seed {}; {}", group.title, group.fingerprint,
+                             counted(group.run_count(), "run"), best.build, best.plan, best.seed, best.folder)});
   }
   for (const Problem& problem : outcome_of(night).problems) {
     std::string name(problem_name(problem.kind));
@@ -290,19 +316,22 @@ std::string to_junit(const CampaignSummary& night) {
 
 std::string to_json(const CampaignSummary& night) {
   const CampaignOutcome outcome = outcome_of(night);
-  json::array problems, failures, silent, harness_failures;
+  json::array problems, bugs, failures, silent, harness_failures;
   for (const Problem& problem : outcome.problems) {
     problems.push_back({{"kind", std::string(problem_name(problem.kind))}, {"text", valid_utf8(problem.text)}});
   }
   for (const RunRow& run : night.harness_failures) harness_failures.push_back(json_of(run));
   std::vector<FailureGroup> parts;
-  for (const FailureGroup& group : night.failures)
+  for (const FailureGroup& group : night.failures) {
+    bugs.push_back(json_of(group, night.campaign));
     std::ranges::move(split_by_fingerprint(group), std::back_inserter(parts));
+  }
   for (const FailureGroup& group : parts) {
     json::array runs;
     for (const RunRow& run : group.runs) runs.push_back(json_of(run));
     failures.push_back({{"fingerprint", group.fingerprint},
                         {"group", group.name},
+                        {"bug", group.id},
                         {"known", group.is_known},
                         {"link", valid_utf8(group.link)},
                         {"seen_before", group.seen_before},
@@ -333,6 +362,7 @@ std::string to_json(const CampaignSummary& night) {
                         {"failed", night.failed},
                         {"silent", night.silent},
                         {"load_s", night.load_s},
+                        {"bugs", std::move(bugs)},
                         {"failures", std::move(failures)},
                         {"plans", encode(night.plans)},
                         {"sweeps", std::move(sweeps)},
