@@ -29,6 +29,7 @@ class Bug:
     run: list[str] = dataclasses.field(default_factory=list)
     never: list[str] = dataclasses.field(default_factory=list)
     target: str = ""
+    decisive: str = ""
     missing_states: list[str] = dataclasses.field(default_factory=list)
     shown_after: float | None = None  # seconds
     shown_by: Path | None = None
