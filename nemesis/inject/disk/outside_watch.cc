@@ -114,7 +114,9 @@ void OutsideWatch::observe_name(pid_t thread, const seccomp_data& call) {
   if (!paths) return;
   const std::optional<std::string> name = name_if_outside(paths->path);
   if (!name) return;
-  const auto status = status_of(fmt::format("/proc/{}/root{}", thread, paths->path.native()), AT_SYMLINK_NOFOLLOW);
+  const std::string root = fmt::format("/proc/{}/root", thread);
+  if (!paths->from.empty() && !status_of(root + paths->from.native(), AT_SYMLINK_NOFOLLOW)) return;  // it will fail
+  const auto status = status_of(root + paths->path.native(), AT_SYMLINK_NOFOLLOW);
   if (status ? status->is_file : paths->may_create) report_write(*name, status);
 }
 

@@ -91,5 +91,15 @@ TEST_F(OutsideWatchTest, AFileFromBeforeTheRunIsLeftOver) {
   EXPECT_THAT(paths(OutsideFile::Use::left_over), ::testing::ElementsAre(old));
 }
 
+TEST_F(OutsideWatchTest, ARenameOfAMissingFileWritesNothing) {
+  start([] {
+    close(creat("present", 0600));
+    rename("missing", "../failed");
+    rename("present", "../renamed");
+  });
+  end();
+  EXPECT_THAT(paths(OutsideFile::Use::written), ::testing::ElementsAre("renamed"));
+}
+
 }  // namespace
 }  // namespace ordeal::nemesis

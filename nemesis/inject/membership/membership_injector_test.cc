@@ -76,6 +76,7 @@ class ScriptedControl : public Control {
       removed_late = member.node;
       return {.said = "no answer", .in_doubt = true};
     }
+    if (!commits) return {.accepted = true, .said = "200 "};
     std::erase_if(now, [&](const Member& one) { return one.node == member.node; });
     return {.accepted = true};
   }
@@ -92,7 +93,7 @@ class ScriptedControl : public Control {
   std::vector<std::string> started;
   Nodes retired;
   int last_server = 5;
-  bool loses_answers = false;
+  bool loses_answers = false, commits = true;
   Node removed_late;
   std::optional<steady_clock::time_point> late;
 };
@@ -104,6 +105,13 @@ struct MembershipInjectorTest : testing::Test {
   ScriptedControl control;
   std::unique_ptr<Injector> injector = make_injector(cluster, &control, {});
 };
+
+TEST_F(MembershipInjectorTest, AnAcceptedChangeThatIsStillPendingIsNotExplainedByItsStatusCode) {
+  const Membership removal{.kind = MembershipKind::remove_follower};
+  const Aim aimed = aim(removal);
+  control.commits = false;
+  EXPECT_THAT(injector->inject(1, removal, aimed).note, HasSubstr("change incomplete: the last request was accepted"));
+}
 
 TEST_F(MembershipInjectorTest, ARemovalThatIsDoneLongAfterItsAnswerWasLostIsUndone) {
   const Membership removal{.kind = MembershipKind::remove_follower};

@@ -311,7 +311,7 @@ bool Reconfiguration::send(What what, const Members& members) {
   bool accepted = false;
   for (auto& [node, response] : replies) {
     const Reply reply = unlocked([&response = response] { return response.get(); });
-    progress_.said = reply.said;
+    progress_.said = reply.accepted ? "the last request was accepted, but not confirmed in time" : reply.said;
     accepted = accepted || reply.accepted;
     if (reply.accepted) count(what);
     roster_.open_requests.erase(node);
