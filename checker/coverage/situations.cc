@@ -36,7 +36,7 @@ std::vector<Situation> table() {
        .needs = Needs::commits,
        .came = [](Now now) { return now.what == What::answered && now.caught_up && !now.by_snapshot; }},
       {.name = "caught-up-by-snapshot",
-       .words = "a node fell behind and caught up by installing a snapshot",
+       .words = "a node fell behind, and caught up with a log that starts beyond its former end",
        .needs = Needs::log_begins,
        .came = [](Now now) { return now.what == What::answered && now.by_snapshot; }},
       {.name = "entries-truncated",

@@ -15,6 +15,7 @@
 #include "harness/record/testing/temporary_directory.h"
 #include "harness/report/testing/sample_runs.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
+#include "harness/verdict/run_coverage.h"
 
 namespace ordeal::harness {
 namespace {
@@ -357,6 +358,38 @@ TEST_F(UnsteadyRun, SaysHowThoroughItWasAndWhatItNeverReached) {
   EXPECT_FALSE(row("caught-up-by-log").visible);
   EXPECT_EQ(row("members-changed-under-load").why_never, "the plan needs one of these faults: membership");
   EXPECT_TRUE(row("leader-struck").why_never.starts_with("not reached in "));
+}
+
+TEST(RunCoverage, CountsTheSnapshotInstallationsThatNodesLoggedIfTheTargetDeclaresTheLine) {
+  Target target;
+  target.activities[snapshot_install_activity] = {"installed"};
+  const auto rows = [&](const std::string& log, std::uint64_t inferred) {
+    const TemporaryDirectory run;
+    run.write("nodes/n1/stderr.log", log);
+    RunCoverage coverage{.situations = {{.name = "caught-up-by-log", .meaning = "", .why_never = "not reached"},
+                                        {.name = "caught-up-by-snapshot", .meaning = "", .times = inferred}}};
+    add_activity_coverage(target, run.path(), coverage);
+    std::vector<std::uint64_t> times;
+    for (const CoveragePoint& point : coverage.situations) {
+      times.push_back(point.times);
+      EXPECT_EQ(point.why_never.empty(), point.times > 0) << point.name;
+    }
+    return times;
+  };
+  EXPECT_THAT(rows("saved\n", 3), testing::ElementsAre(3, 0, 0));
+  EXPECT_THAT(rows("installed\ninstalled\n", 0), testing::ElementsAre(0, 2, 2));
+}
+
+TEST(Calibration, IsNotDescribedAsARunThatWasKilledBeforeItDidAnything) {
+  WrittenRun run;
+  run.operation("0", "write", 1, 1);
+  Plan plan = plan_of_three();
+  plan.name = "calibration";
+  const Results results = run.judged(plan);
+  EXPECT_EQ(results.verdict, Verdict::unknown);
+  EXPECT_THAT(finding_of(results, "complete").summary, testing::HasSubstr("calibration"));
+  for (const checker::Finding& finding : results.findings)
+    EXPECT_THAT(finding.summary, testing::Not(testing::ContainsRegex("killed|0 operations|fewer than|version of")));
 }
 
 }  // namespace

@@ -48,8 +48,10 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
     return obligations;
   }
   const RunIntent intent = stages.intent_or_default();
-  const std::string unrecorded =
-      stages.intent ? "" : "the version of ordeal that recorded this run did not collect the evidence";
+  const std::string unrecorded = stages.intent ? ""
+                                 : stages.is_calibration(plan)
+                                     ? "a calibration does not collect this evidence"
+                                     : "the version of ordeal that recorded this run did not collect the evidence";
   const std::string decided = stages.failed_early ? "the run had already failed" : "";
   if (!stages.ended || stages.interrupted) require(complete, {});
   if (intent.checks_steps) require(steps, {});
@@ -70,7 +72,7 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
   require(exits, {});
   require(growth, {});
   if (unlisted(steady_leader).empty() || !intent.checks_steps) require(steady_leader, {});
-  require(exercised, {intent.min_operations == 0 ? unrecorded : ""});
+  require(exercised, {intent.min_operations == 0 || stages.is_calibration(plan) ? unrecorded : ""});
   const bool has_loss = stages.read_back && stages.read_back->is_loss;
   require(CheckKind::read_back, {no_clients, unrecorded, has_loss ? "" : decided});
   require(convergence, {no_clients, unrecorded, decided, unlisted(liveness)});

@@ -58,6 +58,20 @@ std::string why_never(const Situation& situation, const checker::Coverage& cover
   return fmt::format("not reached in {} of load", duration_text(load));
 }
 
+// A status misses most installations, and cannot tell the others from a snapshot that a fast node saved itself.
+void prefer_logged_installations(std::uint64_t logged, std::vector<CoveragePoint>& points) {
+  const auto by_log = std::ranges::find(points, "caught-up-by-log", &CoveragePoint::name);
+  const auto by_snapshot = std::ranges::find(points, "caught-up-by-snapshot", &CoveragePoint::name);
+  if (by_log == points.end() || by_snapshot == points.end()) return;
+  if (logged == 0 && by_snapshot->times > 0) {
+    by_log->times += by_snapshot->times;
+    by_log->why_never.clear();
+    for (const auto& [kind, times] : by_snapshot->under) by_log->under[kind] += times;
+  }
+  *by_snapshot = {by_snapshot->name, "a node logged that it installed a snapshot", logged};
+  if (logged == 0) by_snapshot->why_never = "no node logged it";
+}
+
 }  // namespace
 
 RunCoverage coverage_of_run(const checker::Coverage& coverage, const Plan* plan, const Target& target,
@@ -98,6 +112,7 @@ void add_activity_coverage(const Target& target, const std::filesystem::path& ru
     CoveragePoint& point = coverage.situations.emplace_back(CoveragePoint{.name = name, .meaning = name});
     point.times = count_in_logs(run, texts);
     if (point.times == 0) point.why_never = "no node logged it";
+    if (activity == snapshot_install_activity) prefer_logged_installations(point.times, coverage.situations);
   }
 }
 

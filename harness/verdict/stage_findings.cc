@@ -124,6 +124,9 @@ void RunStages::excuse_signalled_nodes() {
 
 std::optional<Finding> check_completeness(const Plan& plan, const RunStages& stages) {
   if (stages.ended && !stages.interrupted) return std::nullopt;
+  if (stages.is_calibration(plan) && !stages.interrupted)
+    return Finding{check_name(CheckKind::complete), Verdict::unknown,
+                   "this run is a calibration, which ends without checking recovery or reading the keys back"};
   const std::string by = stages.interrupted ? "the run was interrupted by a signal" : "ordeal was killed or crashed";
   std::string when = "before the load began";
   if (!stages.steps.empty()) {

@@ -1,8 +1,8 @@
-// The snapshots that nodes got or began with, as their status shows them: if a log begins beyond its former end, a
-// snapshot has replaced it. Pure.
+// Signs of snapshots in the status of nodes. A status does not show who made a snapshot: a log that begins beyond its
+// former end was replaced by the leader's snapshot, or has grown and been compacted between two polls. Pure.
 //
 //   log of n2:  |----------|                  then       |---|
-//               1         40                            90  95     n2 installed a snapshot up to 90
+//               1         40                            90  95     n2 has a snapshot that covers 90
 
 #pragma once
 
@@ -18,13 +18,13 @@ namespace ordeal::harness {
 
 struct SnapshotSeen {
   enum class How : std::uint8_t {
-    installed,     // another node sent it
+    installed,     // another node may have sent it
     started_from,  // the node read it when it started
     ahead,         // the node made it, of more than it knew to be committed
   };
   std::chrono::nanoseconds time{0};
   std::string node;
-  std::int64_t upto = 0;  // the index of the last entry that it covers
+  std::int64_t upto = 0;  // the base of the log; the snapshot may cover more
   How how = How::installed;
   bool operator==(const SnapshotSeen&) const = default;
 };

@@ -64,8 +64,7 @@ class Diagnosis {
     for (const std::string& event : suspects(until_failure(inquiry), around_)) lines.push_back("Observed: " + event);
     if (is_simulated(folder)) {
       lines.emplace_back("Observed: Time, the network and the order of threads were simulated.");
-      if (repeatability_text(causality).empty())
-        lines.back() += " `ordeal replay RUN` verifies that the failure repeats exactly.";
+      if (repeatability_text(causality).empty()) lines.back() += " A replay verifies that the failure repeats exactly.";
     }
     return lines;
   }

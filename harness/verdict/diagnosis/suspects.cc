@@ -54,7 +54,8 @@ std::string suspect_text(const FaultSpan& fault, const TimeInQuestion& time) {
                      moment_text(fault.injected);
   if (fault.healed && time.holds(*fault.healed)) when += ", healed at " + moment_text(*fault.healed);
   const std::string struck = fault.struck.empty() ? "" : " (" + fault.struck + ")";
-  const std::string& seen = fault.losses.empty() && !fault.evidence.empty() ? fault.evidence : fault.note;
+  const bool note_says_more = !fault.losses.empty() || fault.evidence.empty() || fault.kind == "membership";
+  const std::string& seen = note_says_more ? fault.note : fault.evidence;
   return fmt::format("{}{}, {}{}", fault.fault, struck, when, seen.empty() ? "" : ": " + seen);
 }
 
@@ -107,11 +108,14 @@ const FaultSpan* earlier_loss(const Inquiry& question, const Surroundings& aroun
   return last == around.faults.rend() ? nullptr : &*last;
 }
 
+// A status shows only where the log starts. A snapshot may end later, and a fast node passes its last index by itself.
 std::string suspect_text(const SnapshotSeen& snapshot) {
-  const char* did = snapshot.how == SnapshotSeen::How::installed      ? "installed a snapshot"
-                    : snapshot.how == SnapshotSeen::How::started_from ? "restarted from a snapshot"
-                                                                      : "took a snapshot past its commit index,";
-  return fmt::format("{} {} up to index {}, seen at {}", snapshot.node, did, snapshot.upto, moment_text(snapshot.time));
+  using enum SnapshotSeen::How;
+  return fmt::format("{} reported at {} that its log starts after index {}, {}", snapshot.node,
+                     moment_text(snapshot.time), snapshot.upto,
+                     snapshot.how == installed      ? "beyond its previous last index; it saved or installed a snapshot"
+                     : snapshot.how == started_from ? "in its first status after a restart"
+                                                    : "beyond its commit index");
 }
 
 std::vector<std::string> most_suspicious(std::vector<Suspect> suspects) {

@@ -156,7 +156,7 @@ TEST(Suspects, NeverHideARestartOfAllNodesOrAKindOfEventAmongMany) {
   const auto lines = suspects_of(around);
   ASSERT_THAT(lines, SizeIs(6));
   EXPECT_THAT(lines[0], StartsWith("kill"));
-  EXPECT_EQ(lines[4], "n1 installed a snapshot up to index 210, seen at 11.000000 s");
+  EXPECT_THAT(lines[4], StartsWith("n1 reported at 11.000000 s that its log starts after index 210"));
   EXPECT_EQ(lines[5], "17 more events of these kinds");
 }
 
@@ -190,6 +190,17 @@ TEST(Suspects, OfANodeThatEndedByItselfAreWhatStruckItInThisLife) {
                       .exits = {end_of("n1", 15s), end_of("n1", 20s, false)}};
   EXPECT_THAT(suspects(inquiry_into(around.exits.back(), around.surroundings()), around.surroundings()),
               ElementsAre(HasSubstr("disk-full")));
+}
+
+TEST(Suspects, StateTheReportedLogBaseInsteadOfASnapshotThatNobodySaw) {
+  const auto line = [](SnapshotSeen::How how) {
+    return suspects_of({.snapshots = {{.time = 11s, .node = "n1", .upto = 62, .how = how}}}).at(0);
+  };
+  const std::string base = "n1 reported at 11.000000 s that its log starts after index 62, ";
+  EXPECT_EQ(line(SnapshotSeen::How::installed),
+            base + "beyond its previous last index; it saved or installed a snapshot");
+  EXPECT_EQ(line(SnapshotSeen::How::started_from), base + "in its first status after a restart");
+  EXPECT_EQ(line(SnapshotSeen::How::ahead), base + "beyond its commit index");
 }
 
 }  // namespace
