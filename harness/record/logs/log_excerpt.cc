@@ -16,10 +16,14 @@
 namespace ordeal::harness {
 namespace {
 
-// The same for lines that differ only in numbers.
-std::string without_digits(std::string text) {
-  std::erase_if(text, [](unsigned char c) { return std::isdigit(c) != 0; });
-  return text;
+// The same for lines that differ only in numbers, except for the number of a server that leads or gets a vote.
+std::string pattern_of(const LogLine& line) {
+  static const RE2 server(R"((?i)\b((?:server|node|member|peer|leader|id|by|for|is|n)\W{0,3}\w*\d))");
+  std::string pattern = line.text, name;
+  std::erase_if(pattern, [](unsigned char c) { return std::isdigit(c) != 0; });
+  if (line.topic != LogLine::Topic::role && line.topic != LogLine::Topic::election) return pattern;
+  for (re2::StringPiece rest(line.text); RE2::FindAndConsume(&rest, server, &name);) pattern += name;
+  return pattern;
 }
 
 // Chooses among the lines of one log.
@@ -38,7 +42,7 @@ class LogChoice {
       return;
     }
     std::vector<Entry>& entries = chosen_[line.topic];
-    std::string pattern = without_digits(line.text);
+    std::string pattern = pattern_of(line);
     // The order of roles, starts and exits matters, so only an immediate repeat of a role is folded.
     const auto same =
         std::find_if(entries.rbegin(), entries.rend(), [&](const Entry& one) { return one.pattern == pattern; });

@@ -123,5 +123,21 @@ TEST_F(LogExcerpt, BearsLinesWithoutEndBinaryJunkAndNoLogsAtAll) {
   EXPECT_THAT(log_excerpt(folder_.path(), {}, timing_), IsEmpty());
 }
 
+TEST_F(LogExcerpt, NeverFoldsLinesThatNameDifferentLeaders) {
+  write("n1",
+        "--- ordeal: starting n1 at 0.010 s: raftd\n"
+        "2026-12-24T09:00:04.100 term 2: follower, led by server 3; last entry 7\n"
+        "2026-12-24T09:00:04.200 term 2: follower, led by server 3; last entry 8\n"
+        "2026-12-24T09:00:04.300 term 2: follower, led by server 1; last entry 8\n"
+        "2026-12-24T09:00:04.400 new leader is n2\n"
+        "2026-12-24T09:00:04.500 new leader is n3\n"
+        "2026-12-24T09:00:04.600 elected leader 4 at term 2\n"
+        "2026-12-24T09:00:04.700 elected leader 5 at term 2\n");
+  std::vector<std::uint64_t> numbers;
+  for (const LogLine& line : lines_at(seconds(5))) numbers.push_back(line.number);
+  EXPECT_THAT(numbers, testing::IsSupersetOf({2U, 4U, 6U, 7U, 8U}));
+  EXPECT_THAT(numbers, testing::Not(testing::Contains(3U)));
+}
+
 }  // namespace
 }  // namespace ordeal::harness
