@@ -136,10 +136,20 @@ void learn(FaultSpan& span, const Value& value) {
   span.effect = value.field_or("effect", span.effect);
 }
 
+// A step records its change as a bare fault. Its own event follows, such as "member: {add: F, at: L}" with the members.
+void learn_member_step(FaultSpan& span, const Value& step) {
+  constexpr std::string_view prefix = "member: {";
+  const std::string text = field_text(step, "text");
+  if (span.fault != "membership" || !span.note.empty() || !text.starts_with(prefix)) return;
+  span.struck = text.substr(prefix.size(), text.find(':', prefix.size()) - prefix.size()) + " " + span.struck;
+  span.note = field_text(step, "detail");
+}
+
 }  // namespace
 
 void FaultSpans::observe(const Event& event) {
   if (event.process != checker::nemesis_process) return;
+  if (event.f == "step" && !spans_.empty()) learn_member_step(spans_.back(), event.value);
   const auto* id = event.value.find_as<std::int64_t>("id");
   if (id == nullptr) return;
   const std::string phase = field_text(event.value, "phase");

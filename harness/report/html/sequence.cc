@@ -68,8 +68,13 @@ class SequenceBuilder {
       if (!fault.effect || fault.healed.value_or(end_) < window_.from) continue;
       const std::string name = fault.fault + (fault.struck.empty() ? "" : " (" + fault.struck + ")");
       const std::string since = fault.injected < window_.from ? ", since " + window_time_text(fault.injected) : "";
-      add({std::max(fault.injected, window_.from), Kind::fault, "fault: " + name + since});
-      if (fault.healed) add({*fault.healed, Kind::fault, "healed: " + name});
+      // The note of a membership fault lists the members after each of its changes. A step makes only one.
+      constexpr std::string_view healing = "; after healing";
+      const std::string members = fault.kind == "membership" && !fault.note.empty() ? ": " + fault.note : "";
+      const std::size_t split = members.find(healing);
+      add({std::max(fault.injected, window_.from), Kind::fault, "fault: " + name + since + members.substr(0, split)});
+      const std::string restored = split == members.npos ? "" : members.substr(split + healing.size());
+      if (fault.healed && fault.fault != "membership") add({*fault.healed, Kind::fault, "healed: " + name + restored});
     }
   }
 

@@ -87,5 +87,27 @@ TEST(FailureWindow, HasTheMomentsOfEveryKindOfFailure) {
   }
 }
 
+TEST(Sequence, NamesAMembershipChangeAndTheVotersAfterIt) {
+  const auto change = [](double time, int id, const char* phase, const char* fault, const char* note) {
+    return of_nemesis(time, "membership",
+                      {{"id", id},
+                       {"phase", phase},
+                       {"fault", fault},
+                       {"nodes", checker::List{"n4"}},
+                       {"effect", true},
+                       {"note", note}});
+  };
+  const checker::History history{
+      change(10, 1, "injected", "membership", ""), change(10, 1, "healed", "membership", ""),
+      of_nemesis(10, "step", {{"text", "member: {add: F, at: L1}"}, {"detail", "voters n1=1; learners n4=6"}}),
+      change(11, 2, "injected", "membership remove-follower", "voters n1=1"),
+      change(12, 2, "healed", "membership remove-follower", "voters n1=1; after healing: voters n1=1, n4=8")};
+  const std::vector<std::string> texts = sequence_texts(history);
+  EXPECT_THAT(texts, ::testing::IsSupersetOf({"fault: membership (add n4): voters n1=1; learners n4=6",
+                                              "fault: membership remove-follower (n4): voters n1=1",
+                                              "healed: membership remove-follower (n4): voters n1=1, n4=8"}));
+  EXPECT_EQ(std::ranges::count_if(texts, [](const std::string& text) { return text.starts_with("healed"); }), 1);
+}
+
 }  // namespace
 }  // namespace ordeal::harness
