@@ -126,7 +126,7 @@ double FaultLanes::height() const {
 }
 
 void FaultLanes::draw(Svg& svg, double y) const {
-  svg.text(frame_.left, y - 8, "panel-name", bars_.empty() ? "faults: none" : "faults");
+  svg.text(frame_.left, y - 8, "panel-name", bars_.empty() ? "faults: none recorded" : "faults");
   for (std::size_t lane = 0; lane < lane_names_.size(); ++lane) {
     const double middle = y + lane_height * static_cast<double>(lane) + bar_height / 2;
     svg.text(frame_.left - 8, middle + 4, "axis", lane_names_[lane], Svg::Anchor::end);

@@ -217,7 +217,8 @@ void write_errors(Page& page, const Results& results) {
 void write_faults(Page& page, const Results& results) {
   if (results.faults.empty() && results.plan.empty()) return;
   page.gap();
-  page.line(results.faults.empty() ? label("faults") + "none injected" : fault_count_table(results).text(2));
+  const char* none = is_calibration(results) ? "not recorded; a calibration may pause and kill nodes" : "none injected";
+  page.line(results.faults.empty() ? label("faults") + none : fault_count_table(results).text(2));
 }
 
 void write_coverage(Page& page, const Results& results) {
@@ -297,6 +298,11 @@ std::string to_summary(const Results& results, const std::string& report_path, b
               for_terminal(failure.fingerprint) + (failure.is_known ? "  (known)" : "") +
               (failure.explains.empty() ? "" : for_terminal(explains)));
   }
+  // Files of known failures depend on the name `no-fault`, although most such runs had faults.
+  const auto lacks_fault = [](const RunFailure& one) { return one.fingerprint.ends_with("/no-fault"); };
+  const auto took_effect = [](const auto& fault) { return fault.second.with_effect > 0; };
+  if (std::ranges::any_of(results.failures, lacks_fault) && std::ranges::any_of(results.faults, took_effect))
+    page.line(label("") + "(faults took effect; no-fault means that none was active at the detection)");
   if (!report_path.empty()) page.line(label("report") + for_terminal(report_path));
   if (!results.repeat_command.empty()) page.line(label("repeat") + for_terminal(results.repeat_command));
   page.line(label("exit code") + std::to_string(static_cast<int>(exit_code_of(results.verdict))));

@@ -250,5 +250,34 @@ TEST(Summary, SaysInALineHowThoroughTheRunWas) {
   EXPECT_EQ(line(0, true, Verdict::invalid), "coverage     1 of 2 coverage points reached, 12 hits per minute");
 }
 
+TEST(Summary, DoesNotCallACrashWithALogAlarmASafetyViolation) {
+  Results results = quickstart(Verdict::invalid);
+  results.findings = {sample_finding("log-alarms", Verdict::invalid, "n1 logged a panic")};
+  EXPECT_TRUE(to_summary(results, "", false).starts_with("\nINVALID  A node logged an alarm."));
+  results.findings.push_back(sample_finding("exits", Verdict::unavailable, "n1 exited"));
+  EXPECT_TRUE(to_summary(results, "", false).starts_with("\nINVALID  A node crashed, and"));
+  results.findings.push_back(sample_finding("status", Verdict::invalid, "two leaders"));
+  EXPECT_TRUE(to_summary(results, "", false).starts_with("\nINVALID  The target violated a safety property."));
+}
+
+TEST(Summary, ExplainsTheFingerprintNoFaultIfFaultsTookEffect) {
+  Results results = quickstart(Verdict::invalid);
+  results.failures = {named_failure("status", "two-leaders", "no-fault", Verdict::invalid)};
+  EXPECT_NE(to_summary(results, "", false).find("faults took effect; no-fault means"), std::string::npos);
+  results.faults.clear();
+  EXPECT_EQ(to_summary(results, "", false).find("took effect"), std::string::npos);
+}
+
+TEST(Summary, DoesNotClaimThatACalibrationHadNoFaults) {
+  Results results = quickstart(Verdict::unavailable);
+  results.plan = "calibration";
+  results.load_began = {};
+  results.faults.clear();
+  results.coverage.situations = {{.name = "election-under-load", .meaning = ""}};
+  const std::string summary = to_summary(results, "", false);
+  EXPECT_NE(summary.find("faults       not recorded"), std::string::npos) << summary;
+  EXPECT_EQ(summary.find("coverage"), std::string::npos) << summary;
+}
+
 }  // namespace
 }  // namespace ordeal::harness

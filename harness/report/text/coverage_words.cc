@@ -5,13 +5,14 @@
 #include <algorithm>
 
 #include "checker/pipeline/check_kind.h"
+#include "harness/report/text/verdict_words.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 
 std::string coverage_words(const Results& results) {
   const RunCoverage& coverage = results.coverage;
-  if (coverage.situations.empty()) return "";
+  if (coverage.situations.empty() || is_calibration(results)) return "";
   const auto came = std::ranges::count_if(coverage.situations, [](const auto& one) { return one.times > 0; });
   const auto hidden = std::ranges::count_if(coverage.situations, [](const auto& one) { return !one.visible; });
   std::string text = fmt::format("{} of {} coverage points reached, {} per minute", came, coverage.situations.size(),

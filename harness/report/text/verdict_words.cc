@@ -1,6 +1,7 @@
 #include "harness/report/text/verdict_words.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "checker/pipeline/check_kind.h"
 
@@ -48,12 +49,25 @@ std::string verdict_meaning(Verdict verdict, const std::vector<checker::Finding>
                ? "A test command reported a failure."
                : "A test command could not complete. The cause may be in the command or in the target.";
   }
+  const auto is_alarm = [](const checker::Finding& one) { return one.check == "log-alarms"; };
+  const auto is_crash = [](const checker::Finding& one) {
+    return one.check == "exits" && one.verdict > Verdict::unknown;
+  };
+  auto decisive = findings | std::views::filter(is_decisive);
+  if (verdict == Verdict::invalid && !decisive.empty() && std::ranges::all_of(decisive, is_alarm))
+    return std::ranges::any_of(findings, is_crash)
+               ? "A node crashed, and a log line is an alarm. No other check found a safety violation."
+               : "A node logged an alarm. No other check found a safety violation.";
   std::string incomplete;
   for (const checker::Finding& finding : findings) {
     if (finding.skipped || !finding.not_checked.empty()) incomplete += (incomplete.empty() ? "" : ", ") + finding.check;
   }
   if (verdict != Verdict::valid || incomplete.empty()) return verdict_meaning(verdict);
   return "No check failed. Skipped or partial: " + incomplete + ".";
+}
+
+bool is_calibration(const Results& results) {
+  return results.plan == "calibration" && results.load_began.count() == 0 && results.faults.empty();
 }
 
 std::string finding_label(const checker::Finding& finding) {
