@@ -12,7 +12,7 @@ std::vector<LeaderSpan> leader_spans(const std::vector<Leadership>& leaders, con
                                      nanoseconds end) {
   constexpr std::size_t most = 300;
   std::vector<LeaderSpan> spans;
-  nanoseconds free_from{0};  // when lane 0 is free again
+  nanoseconds free_from[3]{};  // when each lane is free again
   for (std::size_t at = 0; at < leaders.size(); ++at) {
     const Leadership& leader = leaders[at];
     const nanoseconds next = at + 1 < leaders.size() ? leaders[at + 1].since : end;
@@ -24,9 +24,10 @@ std::vector<LeaderSpan> leader_spans(const std::vector<Leadership>& leaders, con
     for (const NodeExit& exit : exits) {
       if (exit.node == span.node && exit.time >= span.from) span.to = std::min(span.to, exit.time);
     }
-    span.deposed = std::min(span.deposed, span.to);
-    span.lane = span.from < free_from ? 1 : 0;
-    if (span.lane == 0) free_from = span.to;
+    const bool shares_term = leader.term != 0 && at + 1 < leaders.size() && leaders[at + 1].term == leader.term;
+    span.deposed = shares_term ? span.to : std::min(span.deposed, span.to);
+    span.lane = span.from >= free_from[0] ? 0 : span.from >= free_from[1] ? 1 : 2;
+    free_from[span.lane] = span.to;
     spans.push_back(std::move(span));
   }
   if (spans.size() > most) {

@@ -19,7 +19,7 @@ struct LeaderSpan {
   std::chrono::nanoseconds deposed{0};
   std::string node;
   std::int64_t term = 0;  // 0: not told
-  std::size_t lane = 0;   // 0 or 1, so that spans do not cover each other
+  std::size_t lane = 0;   // 0 to 2, so that spans do not cover each other
   bool operator==(const LeaderSpan&) const = default;
 };
 

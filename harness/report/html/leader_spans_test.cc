@@ -32,6 +32,14 @@ TEST(LeaderSpans, TwoThatBothTakeThemselvesForTheLeaderStandOneBelowTheOther) {
                           span(5, 9, "n2", 2, 1)));
 }
 
+TEST(LeaderSpans, ASplitBrainBesideADeposedLeaderNeedsAThirdLane) {
+  EXPECT_THAT(leader_spans({{.since = seconds(1), .node = "n1", .term = 1, .until = seconds(9)},
+                            {.since = seconds(2), .node = "n2", .term = 2, .until = seconds(9)},
+                            {.since = seconds(3), .node = "n3", .term = 2}},
+                           {}, seconds(9)),
+              ElementsAre(Field(&LeaderSpan::lane, 0), span(2, 9, "n2", 2, 1), span(3, 9, "n3", 2, 2)));
+}
+
 TEST(LeaderSpans, ALeaderThatWasKilledLeadsNoMore) {
   std::vector<NodeExit> exits(2);
   exits[0].node = "n1", exits[0].time = seconds(2);

@@ -7,12 +7,14 @@
 #include <cstddef>
 #include <vector>
 
+#include "harness/record/events/failure_window.h"
 #include "harness/record/events/fault_spans.h"
 #include "harness/record/events/time_slices.h"
 #include "harness/report/html/chart_frame.h"
 #include "harness/report/html/fault_lanes.h"
 #include "harness/report/html/leader_spans.h"
 #include "harness/report/html/svg.h"
+#include "harness/report/text/headlines.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
 
@@ -153,15 +155,26 @@ void draw_latency(Svg& svg, const ChartFrame& frame, const TimeSlices& slices, d
   frame.draw_legend(svg, y, {{"p50-key", "p50"}, {"p99-key", "p99"}, {"max-key", "max"}});
 }
 
-// Marks the impossible operations through all panels, so that the reader sees which faults were active then.
-void draw_violations(Svg& svg, const ChartFrame& frame, const Results& results, double top, double bottom) {
-  for (const checker::Finding& finding : results.findings) {
-    if (!finding.witness.has_value()) continue;
-    const double x = frame.x(finding.witness->completion.time);
-    const std::string words = finding.check + " violated";
+// Marks the violations through all panels, so that the reader sees which faults were active then.
+void draw_violations(Svg& svg, const ChartFrame& frame, const Results& results, const HistoryDigest& history,
+                     double top, double bottom) {
+  const auto mark = [&](nanoseconds time, const std::string& words) {
+    const double x = frame.x(time);
     const bool room = x + text_width(words, 11) + 6 < frame.right_edge;
     svg.line(x, top, x, bottom, "violation");
     svg.text(room ? x + 5 : x - 5, top + 8, "culprit-text", words, room ? Svg::Anchor::start : Svg::Anchor::end);
+    top += 12;  // violations are often close together
+  };
+  const std::optional<LeaderOverlap> split = split_brain(history.roles());
+  if (split) mark(split->later->first, fmt::format("two leaders in term {}", split->later->term));
+  if (results.broken_rule) mark(results.broken_rule->time, "broken rule: " + results.broken_rule->rule);
+  for (const checker::Finding& finding : results.findings) {
+    if (finding.witness) {
+      mark(finding.witness->completion.time, finding.check + " violated");
+    } else if (!split && finding.verdict == checker::Verdict::invalid) {
+      const std::vector<FailureMoment> moments = moments_of_finding(finding, history);
+      if (!moments.empty()) mark(std::ranges::max(moments, {}, &FailureMoment::time).time, finding.check + " violated");
+    }
   }
 }
 
@@ -219,11 +232,17 @@ Markup draw_run(const Results& results, const HistoryDigest& history, ChartFrame
   const TimeSlices slices = history.slices(frame.end, frame.is_narrow() ? 70 : TimeSlicer::most_slices);
   const std::vector<FaultSpan>& spans = history.faults();
   const FaultLanes lanes(spans, results, frame);
-  const std::vector<LeaderSpan> leaders = leader_spans(history.leaders(), results.exits, frame.end);
-  const bool two_led = std::ranges::any_of(leaders, [](const LeaderSpan& span) { return span.lane > 0; });
+  const std::optional<LeaderOverlap> split = split_brain(history.roles());
+  std::vector<Leadership> claims = history.leaders();
+  for (Leadership& claim : claims) {  // otherwise it would seem to end when its rival begins
+    if (split && !claim.until && claim.node == split->earlier->node && claim.term == split->earlier->term)
+      claim.until = split->earlier->last;
+  }
+  const std::vector<LeaderSpan> leaders = leader_spans(claims, results.exits, frame.end);
+  const std::size_t rows = leaders.empty() ? 0 : std::ranges::max(leaders, {}, &LeaderSpan::lane).lane + 1;
 
   const double phases = 6, leader = phases + 52;
-  const double faults = leaders.empty() ? leader : leader + leader_height * (two_led ? 2 : 1) + 24;
+  const double faults = leaders.empty() ? leader : leader + leader_height * static_cast<double>(rows) + 24;
   const double ok = faults + lanes.height() + panel_gap;
   const double failed = ok + ok_height + panel_gap, latency = failed + failed_height + panel_gap;
   const double bottom = latency + latency_height;
@@ -232,12 +251,17 @@ Markup draw_run(const Results& results, const HistoryDigest& history, ChartFrame
   lanes.draw_shadows(svg, ok, bottom);
   draw_phases(svg, frame, results, phases);
   if (!leaders.empty()) draw_leaders(svg, frame, leaders, history.leaders().front().inferred, leader);
+  if (split) {  // it may last for less than a pixel
+    const double begin = frame.x(split->later->first), width = std::max(frame.x(split->end()) - begin, 8.0);
+    svg.rect(std::min(begin, frame.right_edge - width), leader - 2, width, leader_height * static_cast<double>(rows),
+             "split-brain");
+  }
   draw_ok(svg, frame, slices, ok);
   draw_failed(svg, frame, slices, failed);
   draw_latency(svg, frame, slices, latency);
   draw_readouts(svg, frame, slices, ok, bottom);
   lanes.draw(svg, faults);
-  draw_violations(svg, frame, results, phases + 20, bottom);
+  draw_violations(svg, frame, results, history, phases + 20, bottom);
   return svg.finish(id, frame.width, bottom + 40, "Run timeline", description(results, slices, spans.size()));
 }
 

@@ -13,27 +13,18 @@
 namespace ordeal::harness {
 namespace {
 
-struct LeaderOverlap {
-  const RoleSpan *earlier, *later;
-
-  std::chrono::nanoseconds end() const { return std::min(earlier->last, later->last); }
-  bool has_terms() const { return earlier->term != 0 && later->term != 0; }
-  bool in_one_term() const { return has_terms() && earlier->term == later->term; }
-};
-
-// The last that began before the failure showed, but one within a term goes first.
-std::optional<LeaderOverlap> overlap_near(const FailureWindow& window, const RoleHistory& roles) {
+// Leaders of different terms are legal, and would distract from the finding.
+std::optional<LeaderOverlap> overlap_until(std::chrono::nanoseconds end, const RoleHistory& roles) {
   std::optional<LeaderOverlap> best;
   std::vector<const RoleSpan*> leading;
   for (const RoleSpan& span : roles.spans()) {
-    if (!span.leads() || span.first > window.to) continue;
+    if (!span.leads() || span.first > end) continue;
     std::erase_if(leading, [&](const RoleSpan* other) { return other->last <= span.first; });
     for (const RoleSpan* other : leading) {
       const LeaderOverlap overlap{other, &span};
-      // A single response may have been delayed.
-      const bool counts = span.last > span.first && (!overlap.has_terms() || overlap.end() >= window.from);
       if (overlap.in_one_term()) return overlap;
-      if (counts) best = overlap;
+      // A single response may have been delayed.
+      if (span.last > span.first && (other->term == 0 || span.term == 0)) best = overlap;
     }
     leading.push_back(&span);
   }
@@ -47,11 +38,15 @@ std::string overlap_text(const LeaderOverlap& overlap) {
   return fmt::format("{} and {} both claimed to be leader from {} to {}. {}", name(overlap.earlier),
                      name(overlap.later), window_time_text(overlap.later->first), window_time_text(overlap.end()),
                      overlap.in_one_term() ? "Raft allows one leader per term."
-                     : overlap.has_terms() ? "That alone is legal, since the terms differ."
                                            : "They report no terms, so one may be a deposed leader.");
 }
 
 }  // namespace
+
+std::optional<LeaderOverlap> split_brain(const RoleHistory& roles) {
+  const std::optional<LeaderOverlap> overlap = overlap_until(std::chrono::nanoseconds::max(), roles);
+  return overlap && overlap->in_one_term() ? overlap : std::nullopt;
+}
 
 std::vector<Headline> headlines_of(const Results& results, const HistoryDigest& history) {
   std::vector<Headline> headlines;
@@ -61,9 +56,7 @@ std::vector<Headline> headlines_of(const Results& results, const HistoryDigest& 
     const auto& [node, text, times] = results.outage->logged.front();
     headlines.push_back({"Kept logging", fmt::format("{}, {} times: {}", node, grouped(times), text)});
   }
-  FailureWindow window = failure_window(results, history);
-  if (results.outage) window.from = results.outage->from;
-  if (const auto overlap = overlap_near(window, history.roles()))
+  if (const auto overlap = overlap_until(failure_window(results, history).to, history.roles()))
     headlines.push_back({"Two leaders", overlap_text(*overlap)});
   const auto worst = std::ranges::max_element(results.findings, {}, &checker::Finding::verdict);
   const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected);

@@ -27,7 +27,7 @@ TEST(Headlines, NameTwoLeadersOnlyIfTheirClaimsOverlapped) {
   } cases[] = {
       {"no terms", alternating_claims(10, 0, 0), "n1 and n3 both claimed to be leader from 10.250 s to 11.500 s"},
       {"one term", alternating_claims(1, 2, 2), "n1 (term 2) and n3 (term 2)"},
-      {"a deposed leader", alternating_claims(10, 2, 3), "legal"},
+      {"a deposed leader, which is legal", alternating_claims(10, 2, 3), ""},
       {"a deposed leader long before", alternating_claims(1, 2, 3), ""},
       {"after the failure", alternating_claims(20, 0, 0), ""},
       {"a paused leader", {leads(9, "n1", 0), leads(10, "n3", 0), leads(11, "n3", 0), checker::follows(12, "n1")}, ""},
@@ -47,13 +47,22 @@ TEST(Headlines, NameTwoLeadersOnlyIfTheirClaimsOverlapped) {
   }
 }
 
-TEST(Headlines, OmitALegalOverlapThatEndedBeforeAnOutage) {
+TEST(Headlines, NeverPutALegalOverlapAboveAnOutage) {
   Results failed = sample_run({.verdict = checker::Verdict::invalid, .operations = 10}).results;
   for (const int from : {11, 12}) {
     failed.outage = {.from = std::chrono::seconds(from), .to = std::chrono::seconds(30)};
     const std::vector<Headline> headlines = headlines_of(failed, digest_of(alternating_claims(10, 2, 3)));
-    EXPECT_EQ(contains(to_summary(failed, "", false, headlines), "Two leaders"), from == 11);
+    EXPECT_FALSE(contains(to_summary(failed, "", false, headlines), "Two leaders")) << from;
   }
+}
+
+TEST(RunTimeline, MarksTwoLeadersInOneTermButNotADeposedLeader) {
+  const Results failed = sample_run({.verdict = checker::Verdict::invalid, .operations = 10}).results;
+  const std::string split = to_html(failed, digest_of(alternating_claims(1, 2, 2)), {});
+  EXPECT_TRUE(has_parts(split, {"class=\"split-brain\"", ">two leaders in term 2<"}));
+  EXPECT_FALSE(contains(split, "class=\"leader deposed\""));
+  const std::string legal = to_html(failed, digest_of(alternating_claims(1, 2, 3)), {});
+  EXPECT_FALSE(contains(legal, "class=\"split-brain\""));
 }
 
 TEST(HistoryDigest, ListsEachOfTwoSimultaneousLeadersOnce) {
