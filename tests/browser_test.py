@@ -4,7 +4,9 @@
 It uses the distribution's Python, which has Selenium. ORDEAL_SCREENSHOTS names a directory for pictures of the pages.
 """
 import importlib.util
+import json
 import os
+import re
 import shutil
 import sys
 
@@ -30,7 +32,8 @@ class Pages(Project):
         super().setUp()
         self.target(name="kvd", status="/status")
         options = webdriver.ChromeOptions()
-        for flag in "headless", "no-sandbox", "disable-background-networking", "host-resolver-rules=MAP * ~NOTFOUND":
+        for flag in ("headless", "no-sandbox", "disable-background-networking",
+                     "host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"):
             options.add_argument("--" + flag)
         options.add_experimental_option(
             "mobileEmulation", {"deviceMetrics": {"width": WIDTH, "height": HEIGHT - BROWSER_BARS, "pixelRatio": 1,
@@ -68,6 +71,70 @@ class Pages(Project):
         self.follow_failure("outage", "n3-lags", [write(1), {"sleep": "2s"}],
                             "n3 never caught up: it stayed at index 5", "UNAVAILABLE",
                             "Kept logging n3, .* rejected <entry>", r"n1 at \d\d.* n3 at 5")
+
+    def click(self, selector):
+        self.browser.find_element("css selector", selector).click()
+
+    def text_in_view(self, selector):
+        element = self.browser.find_element("css selector", selector)
+        box = self.browser.execute_script("return arguments[0].getBoundingClientRect()", element)
+        self.assertTrue(0 <= box["top"] < box["bottom"] <= HEIGHT - BROWSER_BARS, (selector, box))
+        return element.text
+
+    def serve(self):
+        server = self.enterContext(self.start("serve", "--listen=127.0.0.1:0"))
+        self.addCleanup(server.terminate)
+        return next(found[0] for line in server.stdout if (found := re.search(r"http://127\.0\.0\.1:\d+", line)))
+
+    def test_a_report_links_to_log_lines_and_its_campaign_as_a_file_and_when_served(self):
+        self.build("sometimes-stale")
+        self.target(name="kvd", status="/status", command=[
+            "sh", "-c", 'seq -f "chatter %g" 300 >&2; echo "ERROR the cache is old" >&2; exec "$@"', "sh",
+            "${binary}", "${node}", "${ip}", "${first.ip}", "${data}"])
+        self.expect(1, *self.campaign(self.scenario(write(1), write(2), READ, nodes=3)))
+        report = next(self.root.glob("store/campaigns/*/*/00001/report.html"))
+        for url in report.as_uri(), f"{self.serve()}/{report.relative_to(self.root)}":
+            with self.subTest(url):
+                self.browser.get(url)
+                self.assert_first_screen("commands", f"ordeal replay {report.parent} ",
+                                         f"ordeal shrink {report.parent} --regression", "cannot receive from")
+                self.assertNotRegex(self.browser.page_source, r"\bRUN\b")
+
+                self.browser.find_element("partial link text", "n2:303").click()
+                self.assertRegex(self.text_in_view(":target"), r"\d\.\d{3} s\s*n2/stderr.log:303\s*ERROR the cache")
+                self.assert_first_screen("log-line", "n2/stderr.log:302 chatter 300")
+
+                self.browser.get(url)
+                invoked = re.search(r"Invoked at ([\d.]+ s)", self.browser.find_element("css selector", ".told").text)
+                self.click(".told a")
+                self.assertIn(invoked[1], self.text_in_view(".moment"))
+
+                self.click("nav a")
+                self.click("#campaign")
+                self.assertIn("night", self.browser.title)
+
+    def test_the_explorer_reaches_every_process_and_sorts_its_keys(self):
+        workload = {"name": "register", "keys": 12, "mix": {"cas": 0}}
+        self.simulate(0, self.plan(2, clients=90, rate=300, workload=workload))
+        self.expect(0, "report", "store/latest", "--at=1s")
+        events = map(json.loads, (self.root / "store/latest/history.jsonl").read_text().splitlines())
+        call = next(event for event in events if event["process"] == 89)
+        self.browser.get(f"{(self.root / 'store/latest/report.html').as_uri()}#event-{call['index']}")
+        keys = self.browser.find_element("css selector", ".controls select").text.split()
+        self.assertEqual(keys[:13], ["all", *map(str, range(12))])
+        self.browser.execute_script("""
+            const pen = CanvasRenderingContext2D.prototype, fill = pen.fillText;
+            window.labels = [];
+            pen.fillText = function (text, x, y) {
+              if (y < this.canvas.clientHeight) labels.push(text);
+              fill.call(this, text, x, y);
+            };""")
+        self.click(".controls option")
+        self.click("button[title='Show the whole time range']")
+        self.assertIn("process 89", self.text_in_view(".told"))
+        self.browser.execute_script("document.querySelector('.lanes').scrollTop = 88 * 24; onresize()")
+        self.assertIn("process 89", self.browser.execute_script("return labels"))
+        self.assert_first_screen("explorer", "All operations of the run")
 
     def test_a_green_search_says_what_it_tried_and_how_long_it_should_be(self):
         self.expect(0, "campaign", "general", "--target=raftd", "--budget=15s", "--seed=1", "--deterministic")

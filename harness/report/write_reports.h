@@ -10,8 +10,8 @@
 
 namespace ordeal::harness {
 
-// Writes results.json, junit.xml and report.html. The latter shows every operation around the time `at`; nullopt:
-// around the failure.
+// Writes results.json, junit.xml, report.html and logs.html. The pages show every operation and log line around the
+// time `at`; nullopt: around the failure. A run with neither has no logs.html.
 void write_reports(const Results& results, const HistoryDigest& history, const RunDirectory& folder,
                    std::optional<std::chrono::nanoseconds> at = std::nullopt);
 

@@ -224,7 +224,8 @@ SiteResponse Site::in_store(const WebAddress& address) {
   }
   if (file->is_folder) return page(page_of_folder(path, run == path));
   constexpr std::uint64_t begin = 4096;
-  const bool is_report = is_campaigns_file ? is_campaign_page(address.path.back()) : path == run + "/report.html";
+  const bool is_report = is_campaigns_file ? is_campaign_page(address.path.back())
+                                           : path == run + "/report.html" || path == run + "/logs.html";
   const ServedFile served = served_as(is_report, file->size, files_.read(path, begin));
   SiteResponse answer{.type = served.type, .policy = served.policy};
   if (served.is_saved) answer.saved_as = address.path.back();

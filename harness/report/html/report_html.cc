@@ -1,6 +1,5 @@
 #include "harness/report/html/report_html.h"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <re2/re2.h>
@@ -30,6 +29,7 @@
 #include "harness/report/text/coverage_words.h"
 #include "harness/report/text/headlines.h"
 #include "harness/report/text/verdict_words.h"
+#include "harness/spec/schema/shell_word.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
 #include "harness/transport/url.h"
@@ -68,7 +68,7 @@ Markup bullet_list(const std::vector<std::string>& texts) {
   return items.empty() ? Markup() : render("page.html#list", {{"items", items}});
 }
 
-Markup cause_list(const std::vector<std::string>& suspects) {
+Markup cause_list(const std::vector<std::string>& suspects, const std::string& run) {
   TemplateList items;
   for (const std::string& line : suspects) {
     std::string label;
@@ -78,20 +78,14 @@ Markup cause_list(const std::vector<std::string>& suspects) {
     items.push_back(
         {{"label", label}, {"text", prose(elided(line.substr(label.empty() ? 0 : label.size() + 2), longest_text))}});
   }
-  return items.empty() ? Markup() : render("report.html#causes", {{"items", items}});
-}
-
-// "09:06:56.335"; empty if it is not known.
-std::string utc_of_time_zero(const Results& results) {
-  const auto ms = results.zero_unix / std::chrono::milliseconds(1);
-  return ms <= 0 ? "" : fmt::format("{:%H:%M:%S}.{:03}", fmt::gmtime(static_cast<std::time_t>(ms / 1000)), ms % 1000);
+  return items.empty() ? Markup() : render("report.html#causes", {{"items", items}, {"run", run}});
 }
 
 Markup yes_or_no(bool yes) {
   return yes ? "yes" : render("page.html#strong", {{"text", "no"}});
 }
 
-Markup banner(const Results& results, const HistoryDigest& history) {
+Markup banner(const Results& results, const HistoryDigest& history, const ReportLinks& links) {
   TemplateList headlines;
   for (const auto& [label, text] : headlines_of(results, history))
     headlines.push_back({{"label", label}, {"text", elided(text, 600)}});
@@ -107,6 +101,9 @@ Markup banner(const Results& results, const HistoryDigest& history) {
        {"observed", prose(violated ? elided(results.title.empty() ? worst->summary : results.title, 400) : "")},
        {"headlines", headlines},
        {"missing", elided(fmt::to_string(fmt::join(results.missing, ", ")), 400)},
+       {"run", violated && !links.directory.empty() ? shell_word(links.directory) : ""},
+       {"in_campaign", RE2::PartialMatch(links.directory, R"(/campaigns/[^/]+/[^/]+/[^/]+$)")},
+       {"has_logs", links.has_logs_page},
        {"plan", results.plan},
        {"target", results.target},
        {"seed", results.seed},
@@ -140,21 +137,23 @@ Markup figures(const Results& results) {
   }
   add("max stall", results.longest_stall.count() == 0 ? "–" : duration_text(results.longest_stall),
       "without a successful operation");
-  add("faults with effect", grouped(faults.with_effect), "of " + grouped(faults.injected) + " injected");
+  if (!is_calibration(results))
+    add("faults with effect", grouped(faults.with_effect), "of " + grouped(faults.injected) + " injected");
   add("unexpected node exits", grouped(unexpected_exits(results).size()),
       "of " + counted(results.exits.size(), "exit") + " in total");
   return render("report.html#figures", {{"figures", list}});
 }
 
-Markup witness_part(const checker::Witness& witness, const std::string& id) {
-  return render("report.html#witness", {{"explanation", prose(elided(witness.explanation, longest_text))},
+Markup witness_part(const checker::Witness& witness, const std::string& id, bool has_logs) {
+  return render("report.html#witness", {{"logs", has_logs ? log_time_url(witness.completion.time) : ""},
+                                        {"explanation", prose(elided(witness.explanation, longest_text))},
                                         {"cycle", witness_cycle(witness, id + "-cycle")},
                                         {"key", elided(witness.key.value_or(""), 100)},
-                                        {"timeline", witness_timeline(witness, id)},
+                                        {"timeline", witness_timeline(witness, id, has_logs)},
                                         {"states", bullet_list(witness.last_states)}});
 }
 
-Markup finding_part(const Finding& finding, std::size_t number) {
+Markup finding_part(const Finding& finding, std::size_t number, bool has_logs) {
   std::vector<std::string> details = finding.details;
   if (details.size() > most_details) {
     details.resize(most_details);
@@ -164,17 +163,17 @@ Markup finding_part(const Finding& finding, std::size_t number) {
   const bool folded = details.size() > (finding.verdict == Verdict::valid ? 0
                                         : finding.witness                 ? most_before_witness
                                                                           : most_unfolded);
-  return render(
-      "report.html#finding",
-      {{"number", number},
-       {"verdict", finding_label(finding)},
-       {"holds", finding.verdict == Verdict::valid && !finding.witness},
-       {"check", finding.check},
-       {"summary", prose(elided(finding.summary, longest_text))},
-       {"not_checked", bullet_list(finding.not_checked)},
-       {"details", bullet_list(details)},
-       {"folded", folded ? counted(finding.details.size(), "more detail") : ""},
-       {"witness", finding.witness ? witness_part(*finding.witness, fmt::format("witness-{}", number)) : ""}});
+  return render("report.html#finding",
+                {{"number", number},
+                 {"verdict", finding_label(finding)},
+                 {"holds", finding.verdict == Verdict::valid && !finding.witness},
+                 {"check", finding.check},
+                 {"summary", prose(elided(finding.summary, longest_text))},
+                 {"not_checked", bullet_list(finding.not_checked)},
+                 {"details", bullet_list(details)},
+                 {"folded", folded ? counted(finding.details.size(), "more detail") : ""},
+                 {"witness",
+                  finding.witness ? witness_part(*finding.witness, fmt::format("witness-{}", number), has_logs) : ""}});
 }
 
 std::vector<ReportTable::Cell> failing_key_row(const Finding& finding) {
@@ -256,8 +255,9 @@ Markup exit_table(std::vector<NodeExit> exits, const ReportLinks& links) {
   table.columns = {{"node"}, {"time", "number"}, {"status"}, {"expected"}, {"logs and last lines"}};
   std::ranges::stable_sort(exits, {}, &NodeExit::expected);
   for (const NodeExit& exit : exits) {
-    table.add({exit.node, duration_text(exit.time), exit.status.text(), yes_or_no(exit.expected),
-               node_logs(exit.node, links, exit.last_lines)},
+    const Markup time = duration_text(exit.time);
+    table.add({exit.node, links.has_logs_page ? hyperlink(log_time_url(exit.time), time) : time, exit.status.text(),
+               yes_or_no(exit.expected), node_logs(exit.node, links, exit.last_lines)},
               exit.expected ? "" : "bad");
   }
   return table.html();
@@ -290,23 +290,26 @@ TemplateList node_list(const Results& results, const HistoryDigest& history, con
 std::string to_html(const Results& results, const HistoryDigest& history, const ReportLinks& links) {
   Markup findings;
   std::size_t number = 0;
-  for (const Finding& finding : worst_first(results.findings)) findings += finding_part(finding, number++);
+  for (const Finding& finding : worst_first(results.findings))
+    findings += finding_part(finding, number++, links.has_logs_page);
   const Sequence sequence =
       sequence_of(results, history, failure_window(results, history, links.alarms), links.samples);
+  const std::string run = shell_word(links.directory.empty() ? "." : links.directory);
   const TemplateFields fields{
-      {"banner", banner(results, history)},
+      {"banner", banner(results, history, links)},
+      {"run", run},
       {"failed", results.verdict >= Verdict::unavailable},
       {"figures", figures(results)},
       {"findings", findings},
       {"broken_rule",
        results.broken_rule ? broken_rule_section(*results.broken_rule, links.requests_at_broken_rule) : ""},
       {"outage", results.outage ? outage_section(*results.outage, history) : ""},
-      {"causes", cause_list(results.suspects)},
+      {"causes", cause_list(results.suspects, run)},
       {"causality", causality_section(links.causality, history)},
       {"sequence", sequence_diagram(sequence, history)},
       {"pcap", links.pcap},
-      {"zero_utc", utc_of_time_zero(results)},
-      {"log_lines", log_tables(links.log_lines, links.nodes)},
+      {"log_legend", links.log_legend},
+      {"log_lines", log_tables(links.log_lines, links.has_logs_page)},
       {"failing_keys", failing_keys_table(results)},
       {"explorer", operation_explorer(results, links.operations)},
       {"groups", topology_table(history.groups()).html()},

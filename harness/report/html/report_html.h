@@ -40,6 +40,9 @@ struct ReportLinks {
   std::vector<NodeStart> starts{};
   CausalityCurve causality{};
   checker::History requests_at_broken_rule{};
+  bool has_logs_page = false;  // so that log_line_url() leads somewhere
+  std::string log_legend{};    // "Time 0 is 09:06:56.335 UTC. Server 1 is n1. Server 8 is n2."
+  std::string directory{};     // of the run, for commands
 };
 
 std::string to_html(const Results& results, const HistoryDigest& history, const ReportLinks& links);

@@ -5,10 +5,13 @@
 #include <string>
 #include <vector>
 
+#include "harness/record/testing/temporary_directory.h"
+#include "harness/report/html/log_tables.h"
 #include "harness/report/testing/count_history.h"
 #include "harness/report/testing/sample_runs.h"
 #include "harness/report/testing/text_parts.h"
 #include "harness/report/testing/well_formed.h"
+#include "harness/report/write_reports.h"
 
 namespace ordeal::harness {
 namespace {
@@ -114,8 +117,9 @@ TEST(ReportHtml, ShowsTheLogLinesThatMatterAndCollapsesTheOthers) {
                           .number = 17,
                           .text = "stepping down",
                           .topic = LogLine::Topic::role}};
+  run.links.has_logs_page = true;
   const std::string html = html_of(run);
-  EXPECT_TRUE(has_parts(html, {"0.000 to 34.000 s", "<a href=\"nodes/n4/stderr.log\">n4:17</a>", "a greeting"}));
+  EXPECT_TRUE(has_parts(html, {"0.000 to 34.000 s", "<a href=\"logs.html#n4/stderr.log:17\">n4:17</a>", "a greeting"}));
   EXPECT_LT(html.find("stepping down"), html.find("<details><summary>Start-up lines"));
   EXPECT_LT(html.find("<details><summary>Start-up lines"), html.find("a greeting"));
 }
@@ -265,6 +269,43 @@ TEST(ReportHtml, EvidenceWithoutTimesIsOrderedByEvent) {
 
 TEST(ReportHtml, TheSameRunGivesTheSamePage) {
   EXPECT_EQ(html_of(sample_run({.operations = 500})), html_of(sample_run({.operations = 500})));
+}
+
+TEST(ReportHtml, ItsCommandsNameTheRunDirectoryInsteadOfAPlaceholder) {
+  SampleRun run = sample_run({.verdict = Verdict::invalid, .operations = 100});
+  run.links.directory = "/my store/7";
+  run.links.operations = run.history;
+  run.results.suspects = {"Observed: something"};
+  const std::string html = html_of(run);
+  for (const std::string command : {"replay", "shrink"})
+    EXPECT_LT(html.find("ordeal " + command + " &#39;/my store/7&#39;"), html.find("</header>"));
+  EXPECT_FALSE(contains(html, " RUN"));
+}
+
+TEST(LogsPage, KeepsALinkedLineAndItsNeighborsHoweverLongTheLogIs) {
+  const TemporaryDirectory run;
+  std::string log;
+  for (int line = 1; line <= 12'000; ++line) log += "<line " + std::to_string(line) + ">\n";
+  run.write("nodes/n1/stderr.log", log);
+  const std::string report = hyperlink(log_line_url("n1", "stderr.log", 11'000), "").str();
+  const std::string page = logs_page(run.path() / "nodes", {}, {}, report, "");
+  EXPECT_EQ(why_not_well_formed(page), "");
+  EXPECT_TRUE(has_parts(page, {"id=\"n1/stderr.log:11000\"", "&lt;line 10980&gt;", "&lt;line 11020&gt;",
+                               "&lt;line 1&gt;", "has only the lines"}));
+  EXPECT_FALSE(contains(page, "&lt;line 11021&gt;"));
+}
+
+TEST(LogsPage, IsRemovedWithTheLogsBecauseABundleMayOmitThemForTheirSecrets) {
+  const TemporaryDirectory directory;
+  directory.write("plan.yaml", "");
+  directory.write("nodes/n1/stderr.log", "secret\n");
+  const Results failed = sample_run({.verdict = Verdict::invalid, .operations = 100}).results;
+  write_reports(failed, {}, RunDirectory(directory.path()));
+  EXPECT_TRUE(contains(read_file(directory.path() / "logs.html"), "secret"));
+  std::filesystem::remove_all(directory.path() / "nodes");
+  write_reports(failed, {}, RunDirectory(directory.path()));
+  EXPECT_FALSE(std::filesystem::exists(directory.path() / "logs.html"));
+  EXPECT_FALSE(contains(read_file(directory.path() / "report.html"), "href=\"logs.html"));
 }
 
 }  // namespace

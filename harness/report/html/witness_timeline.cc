@@ -11,6 +11,7 @@
 
 #include "harness/record/events/operations.h"
 #include "harness/record/results/witness_text.h"
+#include "harness/report/html/log_tables.h"
 #include "harness/report/html/witness_cycle.h"
 #include "harness/report/table.h"
 #include "harness/text/quantities.h"
@@ -241,7 +242,7 @@ Picture draw(Svg& svg, const Witness& witness, double above) {
 
 }  // namespace
 
-Markup witness_timeline(const Witness& witness, const std::string& id) {
+Markup witness_timeline(const Witness& witness, const std::string& id, bool links_to_logs) {
   Svg svg;
   const Picture picture = draw(svg, witness, 0);
   if (picture.operations.empty()) return {};
@@ -255,7 +256,8 @@ Markup witness_timeline(const Witness& witness, const std::string& id) {
     const std::string process = process_text(operation.first().process), node = elided(operation.node(), 40);
     const std::string call = elided(call_text(operation), 100), outcome = elided(answer_text(operation, witness), 100);
     const std::string from = when(operation.first()), to = operation.completion ? when(*operation.completion) : "";
-    table.add({process, node, call, outcome, from, to.empty() ? "never" : to}, impossible ? "bad" : "");
+    const Markup invoked = links_to_logs ? hyperlink(log_time_url(operation.first().time), from) : from;
+    table.add({process, node, call, outcome, invoked, to.empty() ? "never" : to}, impossible ? "bad" : "");
     list.push_back({{"text", call + " → " + outcome},
                     {"impossible", impossible},
                     {"process", process},

@@ -20,7 +20,7 @@ namespace ordeal::harness {
 
 // An <svg>, scrolled sideways where it is wide, and the same as a table for those who do not see it. `id` is unique on
 // the page. Very long evidence is cut to the last operations before the impossible one.
-Markup witness_timeline(const checker::Witness& witness, const std::string& id);
+Markup witness_timeline(const checker::Witness& witness, const std::string& id, bool links_to_logs = false);
 
 // The same picture as a document of its own (SVG 1.1, for light and dark, without scripts), with the explanation below.
 std::string witness_svg(const checker::Witness& witness, const Svg::Rewrite& rewrite = {});

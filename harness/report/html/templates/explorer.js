@@ -3,7 +3,10 @@
   const data = JSON.parse(document.getElementById("operations").textContent);
   const box = document.getElementById("explorer"), canvas = box.querySelector("canvas");
   const told = box.querySelector(".told"), controls = box.querySelector(".controls");
-  const lane = 24, top = 22, left = 84, mostLanes = 60;
+  // The canvas stays in view and shows a part of the lanes, since browsers limit its height.
+  const scroller = box.querySelector(".lanes"), lane = 24, top = 22, left = 110, tallest = 420;
+  // ordeal serve shows a campaign as its directory, even before campaign.html exists.
+  if (location.pathname.startsWith("/store/")) if (location.protocol !== "file:") document.getElementById("campaign")?.setAttribute("href", "../");
   let called = 0, event = 0;
   const all = data.operations.map(row => {
     const [after, took, events, more, process, node, key, kind, outcome, asked, answer, impossible] = row;
@@ -14,7 +17,7 @@
   });
   const first = Math.min(...all.map(one => one.from)), last = Math.max(...all.map(one => one.to || one.from));
   const chosen = {key: data.key, process: -1, kind: -1, outcome: -1};
-  let from = first, to = last, picked = null, drawn = [];
+  let from = first, to = last, picked = null, drawn = [], reveals = false;
 
   const element = (name, parent, text) => {
     const made = parent.appendChild(document.createElement(name));
@@ -25,10 +28,11 @@
     const label = element("label", controls, name + " "), list = element("select", label);
     for (const [value, text] of [[-1, "all"], ...entries]) element("option", list, text).value = value;
     list.value = chosen[name];
-    list.onchange = () => { chosen[name] = Number(list.value); draw(); };
+    list.onchange = () => { chosen[name] = Number(list.value); reveals = picked !== null; draw(); };
     return list;
   };
-  const numbered = names => names.map((name, at) => [at, name || "none"]);
+  const numbered = names => names.map((name, at) => [at, name || "none"])
+    .sort((a, b) => a[1].localeCompare(b[1], "en", {numeric: true}));
   const processes = [...new Set(all.map(one => one.process))].sort((a, b) => a - b);
   const lists = {
     key: select("key", numbered(data.keys)),
@@ -64,15 +68,20 @@
     told.textContent = "process " + one.process + where + key + ": " + one.asked + " → " + one.answer +
       (one.impossible ? " ✗ impossible" : "") + ". Invoked at " + seconds(one.from) + clock(one.from) + ", event " +
       one.call + (one.to === null ? "; never completed." : "; completed at " + seconds(one.to) + clock(one.to) +
-      ", event " + one.back + ".");
+      ", event " + one.back + ".") + " ";
+    if (document.getElementById("all-logs")) element("a", told, "Logs at that time").href = "logs.html#at-" + (one.from / 1e6).toFixed(6);
   };
 
   const draw = () => {
     const style = getComputedStyle(document.documentElement), colour = name => style.getPropertyValue("--" + name);
     const shown = all.filter(one => (one.to === null || one.outcome === 3 || one.to >= from) ? to >= one.from : false)
       .filter(one => Object.keys(chosen).every(name => chosen[name] === -1 || chosen[name] === one[name]));
-    const lanes = [...new Set(shown.map(one => one.process))].sort((a, b) => a - b).slice(0, mostLanes);
-    const width = canvas.parentElement.clientWidth, height = top + lane * Math.max(lanes.length, 2) + 4;
+    const lanes = [...new Set(shown.map(one => one.process))].sort((a, b) => a - b);
+    const whole = top + lane * Math.max(lanes.length, 2) + 4, height = Math.min(whole, tallest);
+    canvas.parentElement.style.height = whole + "px";
+    if (reveals) scroller.scrollTop = lanes.indexOf(picked.process) * lane - height / 2;
+    reveals = false;
+    const width = canvas.parentElement.clientWidth, rowTop = row => top + row * lane - scroller.scrollTop;
     const ratio = window.devicePixelRatio || 1, pen = canvas.getContext("2d");
     canvas.width = width * ratio;
     canvas.height = height * ratio;
@@ -90,14 +99,14 @@
     drawn = [];
     pen.save();
     pen.beginPath();
-    pen.rect(left, 0, width, height);
+    pen.rect(left, top, width, height);
     pen.clip();
     for (const one of shown) {
       const row = lanes.indexOf(one.process);
-      if (row === -1) continue;
+      if (top - lane >= rowTop(row) || rowTop(row) > height) continue;
       const open = one.to === null || one.outcome === 3;
       const begin = Math.max(x(one.from), left - 4), end = open ? width + 4 : Math.max(x(one.to), begin + 2);
-      const y = top + row * lane + 2, wide = end - begin;
+      const y = rowTop(row) + 2, wide = end - begin;
       const hue = one.impossible ? "red" : open ? "amber" : one.outcome === 2 ? "soft" :
         /^(read|get)$/.test(data.kinds[one.kind]) ? "green" : "blue";
       pen.fillStyle = pen.strokeStyle = colour(hue);
@@ -114,7 +123,7 @@
     }
     pen.restore();
     pen.fillStyle = colour("ink");
-    lanes.forEach((process, row) => pen.fillText("process " + process, 0, top + row * lane + 12));
+    lanes.forEach((process, row) => { if (rowTop(row) + 6 >= top) pen.fillText("process " + process, 0, rowTop(row) + 12); });
     if (lanes.length === 0) pen.fillText("No operations here. Pan or change the filters.", left + 8, top + 14);
   };
 
@@ -166,6 +175,7 @@
     const end = one.to || one.from, around = Math.max((end - one.from) * 4, 5000);
     show(one.from - around, end + around / 4);
     tell(one);
+    reveals = true;
     box.scrollIntoView();
     draw();
   };
@@ -173,9 +183,9 @@
   if (data.from !== null) { if (data.to > first) show(Math.max(data.from, first), data.to); }
   else if (all.length > 300) show(first + (last - first) * 0.45, last - (last - first) * 0.45);
   told.textContent = "";
-  if (impossible) tell(impossible);
+  if (impossible) { tell(impossible); reveals = true; }
   window.onhashchange = follow;
-  window.onresize = draw;
+  window.onresize = scroller.onscroll = draw;
   matchMedia("(prefers-color-scheme: dark)").onchange = draw;
   draw();
   follow();
