@@ -3,7 +3,7 @@
 import json
 import shutil
 
-from verdict_laws_test import READ, Project, main, write
+from verdict_laws_test import POWER_FAILURE, READ, Project, main, write
 
 CATCH_UP = {"await": {"caught-up": ["n3"], "with": "n1", "within": "1s"}}
 LAG = r"n3 never caught up: it stayed at index 5 for [\d.]+ s, while its leader n1 reached \d+"
@@ -103,6 +103,13 @@ class Reports(Project):
             self.assertEqual("simulated time" in (self.root / "failed/regression.yaml").read_text(), is_simulated)
         alarm_if("true")
         self.assertNotIn("simulator", self.expect(0, "shrink", "failed", "--regression", "--real-time"))
+
+    def test_a_lost_write_is_not_shrunk_to_a_stale_read(self):
+        self.build("forgets", "sometimes-stale")
+        self.simulate(1, self.scenario(write(1), write(2), POWER_FAILURE, READ, READ), says="lost write")
+        for flags, file in ([], "shrunk-scenario.yaml"), (["--regression"], "regression.yaml"):
+            self.expect(0, "shrink", "store/latest", *flags)
+            self.assertIn("power-failure", (self.root / "store/latest" / file).read_text())
 
     def test_a_slow_failure_gets_more_time_for_shrinking(self):
         self.build("stale")

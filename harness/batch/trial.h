@@ -40,6 +40,8 @@ struct TrialOptions {
   std::function<bool(const Tally&)> is_enough = [](const Tally&) { return false; };
   RunHandler finished = [](const RunSpec&, const RunOutcome&) {};
   bool keeps_passed = false;
+  // A further condition for a failed run; its directory still exists.
+  std::function<bool(const RunSpec&, const Results&)> counts = [](const RunSpec&, const Results&) { return true; };
 };
 
 // A run shows `failure` if is_same_failure() in results.h says so. nullopt: every failure counts.

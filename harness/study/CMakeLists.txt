@@ -8,7 +8,7 @@ harness_library(study
     explain/ablation.cc explain/causality_run.cc explain/explain_run.cc
     replay/debug_replay.cc replay/exact_replay.cc replay/replay_run.cc
     shrink/candidate.cc shrink/exact_shrink.cc shrink/fault_script.cc shrink/fault_steps.cc shrink/leads.cc
-    shrink/minimize.cc shrink/rate_search.cc shrink/shrink_run.cc shrink/shrink_rules.cc
+    shrink/minimize.cc shrink/rate_search.cc shrink/same_bug.cc shrink/shrink_run.cc shrink/shrink_rules.cc
     target/check_runs.cc target/check_faults.cc target/check_operations.cc target/check_probes.cc
     target/check_target.cc target/check_workloads.cc target/cluster_client.cc target/explain.cc target/library_example.cc target/starter_file.cc
     target/ci_files.cc target/test_result.cc

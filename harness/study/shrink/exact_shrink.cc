@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <map>
 
-#include "harness/batch/trial.h"
 #include "harness/record/directory/recorded_run.h"
 #include "harness/record/directory/scratch_directory.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/study/shrink/candidate.h"
+#include "harness/study/shrink/same_bug.h"
 #include "harness/study/shrink/shrink_rules.h"
 #include "harness/text/quantities.h"
 
@@ -20,7 +20,8 @@ using script::Script;
 
 class ExactShrinker {
  public:
-  ExactShrinker(const RecordedRun& run, const ShrinkOptions& options) : run_(run), options_(options) {}
+  ExactShrinker(const RunDirectory& directory, const RecordedRun& run, const ShrinkOptions& options)
+      : directory_(directory), run_(run), options_(options) {}
 
   std::optional<Shrunk> shrink(const Leads& leads) {
     std::optional<Script> best = reproduce(original_, leads);
@@ -81,13 +82,15 @@ class ExactShrinker {
   std::string execute(const Script& candidate, const BatchOptions& batch) const {
     const std::optional<Test> test = candidate_of_steps(run_.test, candidate);
     if (!test) return "";
-    const Tally tally = trial(*test, run_.results, {.batch = batch, .directory = scratch_.path()});
+    const Tally tally =
+        trial_of_candidate(*test, {directory_, *run_.results}, {.batch = batch, .directory = scratch_.path()});
     if (tally.harness_failures > 0) options_.report("a candidate ended with an error: " + tally.last_reason);
     return tally.rate.failed > 0 && passes_on_control(*test, options_)
                ? read_simulation(scratch_.path() / "1" / simulation_file).digest()
                : "";
   }
 
+  const RunDirectory& directory_;
   const RecordedRun& run_;
   const ShrinkOptions& options_;
   const Script original_ = as_shrunk_scenario(numbered(run_.test.script), *run_.results);
@@ -99,8 +102,9 @@ class ExactShrinker {
 
 }  // namespace
 
-std::optional<Shrunk> shrink_exactly(const RecordedRun& run, const Leads& leads, const ShrinkOptions& options) {
-  return ExactShrinker(run, options).shrink(leads);
+std::optional<Shrunk> shrink_exactly(const RunDirectory& directory, const RecordedRun& run, const Leads& leads,
+                                     const ShrinkOptions& options) {
+  return ExactShrinker(directory, run, options).shrink(leads);
 }
 
 }  // namespace ordeal::harness

@@ -12,6 +12,7 @@
 namespace ordeal::harness {
 
 // `run` comes from read_simulated_run(). nullopt: no scenario failed, which has then been reported.
-std::optional<Shrunk> shrink_exactly(const RecordedRun& run, const Leads& leads, const ShrinkOptions& options);
+std::optional<Shrunk> shrink_exactly(const RunDirectory& directory, const RecordedRun& run, const Leads& leads,
+                                     const ShrinkOptions& options);
 
 }  // namespace ordeal::harness

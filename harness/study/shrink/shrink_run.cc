@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "harness/batch/trial.h"
 #include "harness/cluster/builds/version.h"
 #include "harness/record/directory/scratch_directory.h"
 #include "harness/spec/schema/config_error.h"
@@ -16,6 +15,7 @@
 #include "harness/study/shrink/fault_script.h"
 #include "harness/study/shrink/leads.h"
 #include "harness/study/shrink/rate_search.h"
+#include "harness/study/shrink/same_bug.h"
 #include "harness/study/shrink/shrink_rules.h"
 #include "harness/text/quantities.h"
 
@@ -212,13 +212,14 @@ class Shrinker {
       slowest_failure_ = std::max(slowest_failure_, std::chrono::ceil<std::chrono::seconds>(load));
     };
     const ScratchDirectory scratch(options_.directory);
-    const Tally tally = trial(*test, run_.results,
-                              {.batch = batch_,
-                               .directory = scratch.path(),
-                               .times = times,
-                               .vary = [&](const Test& one, std::uint64_t) { return vary_seed(one, ++seeds_used_); },
-                               .is_enough = [&](const Tally& so_far) { return is_enough(rate_of(so_far)); },
-                               .finished = record});
+    const Tally tally =
+        trial_of_candidate(*test, {directory_, *run_.results},
+                           {.batch = batch_,
+                            .directory = scratch.path(),
+                            .times = times,
+                            .vary = [&](const Test& one, std::uint64_t) { return vary_seed(one, ++seeds_used_); },
+                            .is_enough = [&](const Tally& so_far) { return is_enough(rate_of(so_far)); },
+                            .finished = record});
     if (tally.among_conclusive().runs == 0 && tally.inconclusive > 0)
       options_.report("all runs were inconclusive: " + tally.last_reason);
     const Rate rate = rate_of(tally);
@@ -331,7 +332,8 @@ ShrunkRun shrink_run(const RunDirectory& directory, const RecordedRun& run, cons
                                as_typed(run.test.build)));
   }
   const Leads leads = leads_in(directory, run);
-  if (run.test.clock.is_simulated && !options.is_regression) return {.scenario = shrink_exactly(run, leads, options)};
+  if (run.test.clock.is_simulated && !options.is_regression)
+    return {.scenario = shrink_exactly(directory, run, leads, options)};
   return Shrinker(directory, run, leads, options).shrink();
 }
 

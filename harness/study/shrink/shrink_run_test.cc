@@ -1,4 +1,5 @@
 #include "harness/study/shrink/shrink_run.h"
+#include "harness/study/shrink/same_bug.h"
 #include "harness/study/shrink/shrink_rules.h"
 
 #include <gmock/gmock.h>
@@ -17,6 +18,45 @@ TEST(WhyNotShrunk, RejectsFailuresThatACorrectSystemCouldShowWithFewerSteps) {
     EXPECT_THAT(why_not_shrunk(run), ::testing::HasSubstr("a correct system could fail"));
     EXPECT_EQ(why_not_shrunk(run, /*has_control=*/true), "");
   }
+}
+
+Results failed_with(const std::vector<std::string>& fingerprints) {
+  Results results;
+  for (const std::string& fingerprint : fingerprints) {
+    complete_stored(results.failures.emplace_back(RunFailure{.fingerprint = fingerprint}));
+    results.findings.push_back({results.failures.back().check, checker::Verdict::invalid});
+  }
+  return results;
+}
+
+bool is_same_bug(const Results& candidate, const Results& original) {
+  const RunDirectory directory("/nonexistent");
+  return shows_same_bug({directory, candidate}, {directory, original});
+}
+
+TEST(ShowsSameBug, NeedsTheSameAnomalyUnderAnyFault) {
+  const Results loss = failed_with({"linearizable/lost-write/nodes", "read-back/lost-write/nodes"});
+  EXPECT_FALSE(is_same_bug(failed_with({"linearizable/stale-read/nodes"}), loss));
+  EXPECT_TRUE(is_same_bug(failed_with({"linearizable/stale-read/nodes", "linearizable/lost-write/links"}), loss));
+  EXPECT_TRUE(is_same_bug(failed_with({"read-back/lost-write/nodes"}), loss));
+  EXPECT_FALSE(is_same_bug(failed_with({"exits/abort/nodes"}), failed_with({"exits/panic/nodes"})));
+}
+
+TEST(ShowsSameBug, RejectsAnotherBrokenRule) {
+  Results original = failed_with({"status/states-differ/nodes"}), candidate = original;
+  original.broken_rule = {.rule = "election-safety"};
+  EXPECT_TRUE(is_same_bug(candidate, original));
+  candidate.broken_rule = {.rule = "log-matching"};
+  EXPECT_FALSE(is_same_bug(candidate, original));
+}
+
+TEST(ShowsSameBug, TellsALaggingNodeFromAStalledCluster) {
+  Results original = failed_with({"convergence/behind/nodes"}), candidate = original;
+  original.outage = {.lagging = "n1"};
+  candidate.outage = {.lagging = "n2"};
+  EXPECT_TRUE(is_same_bug(candidate, original));
+  candidate.outage->lagging.clear();
+  EXPECT_FALSE(is_same_bug(candidate, original));
 }
 
 script::Script script_with_steps(const std::string& steps) {
