@@ -2,8 +2,9 @@
 """Tests that reports say plainly what happened, and lead somewhere: morning_reports_test.py ORDEAL"""
 import json
 import shutil
+from pathlib import Path
 
-from verdict_laws_test import POWER_FAILURE, READ, Project, main, write
+from verdict_laws_test import ORDEAL, POWER_FAILURE, READ, Project, main, write
 
 CATCH_UP = {"await": {"caught-up": ["n3"], "with": "n1", "within": "1s"}}
 LAG = r"n3 never caught up: it stayed at index 5 for [\d.]+ s, while its leader n1 reached \d+"
@@ -110,6 +111,19 @@ class Reports(Project):
         for flags, file in ([], "shrunk-scenario.yaml"), (["--regression"], "regression.yaml"):
             self.expect(0, "shrink", "store/latest", *flags)
             self.assertIn("power-failure", (self.root / "store/latest" / file).read_text())
+
+    def test_a_failure_of_the_calibration_is_replayed_and_shrunk_with_its_faults(self):
+        raftd = Path(ORDEAL).with_name("raftd")
+        (self.root / "launch").write_text(f'#!/bin/sh\nmkdir "$NODE/started" || echo ALARM\nexec {raftd} "$@"\n')
+        self.save("target", {"extends": "raftd", "binary": "${here}/launch", "environment": {"NODE": "${node-dir}"},
+                             "log-alarms": ["ALARM"]})
+        output = self.expect(1, *self.campaign(self.scenario(write(1))), says="FAILED calibration")
+        suggested = output.rpartition(" shrink ")[2].strip("`\n").split()
+        self.expect(1, "replay", suggested[0], "--times=1", says="same as the recorded run")
+        self.expect(0, "shrink", *suggested)
+        regression = (self.root / suggested[0] / "regression.yaml").read_text()
+        self.assertIn("- kill", regression)
+        self.assertNotIn("- pause", regression)
 
     def test_a_slow_failure_gets_more_time_for_shrinking(self):
         self.build("stale")

@@ -8,6 +8,7 @@
 #include <memory>
 #include <stdexcept>
 #include <thread>
+#include <utility>
 
 #include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/directory/test_files.h"
@@ -15,6 +16,7 @@
 #include "harness/run/cluster_session.h"
 #include "harness/run/load/load.h"
 #include "harness/run/run_life.h"
+#include "harness/spec/schema/config_error.h"
 #include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/spec/target/limits_section.h"
@@ -26,6 +28,8 @@ namespace ordeal::harness {
 namespace {
 
 using namespace std::chrono_literals;
+
+constexpr std::chrono::seconds slow_failover(4);
 
 // Plain writes, or else the first workload that the target supports.
 workloads::WorkloadSpec calibration_workload(const Target& target) {
@@ -61,6 +65,7 @@ class Measurement {
     if (!session_.start()) throw std::runtime_error("a node crashed during startup");
     startup_ = since(began);
     has_started_ = true;
+    last_step_ = now();
     result.rate = measure_rate();
     result.startup = startup_;  // only now, since a cluster that never serves has not started
     warn_about_empty_data();
@@ -75,6 +80,24 @@ class Measurement {
   bool stop() {
     if (has_started_) session_.stop();
     return has_started_;
+  }
+
+  // The faults so far, under load. In a replay any node may be the leader, so each fault outlasts a failover.
+  script::Script as_scenario(const Calibration& measured) {
+    script::Script steps{.settings = plan_,
+                         .description = "The load and the faults of a calibration",
+                         .has_load = true,
+                         .exploratory = true,
+                         .strict = false,
+                         .steps = steps_};
+    steps.settings.rate = measured.rate;
+    const Duration failover = measured.failover > 0s ? measured.failover : slow_failover;
+    for (script::Step& step : steps.steps) {
+      auto* fault = std::get_if<script::Inject>(&step.action);
+      if (fault != nullptr) fault->duration = fault->duration.value_or(since(last_step_)) + failover;
+    }
+    steps.steps.push_back({script::Await{script::Elapsed{since(last_step_) + 2s}}});
+    return steps;
   }
 
  private:
@@ -99,6 +122,17 @@ class Measurement {
 
   Duration now() { return session_.recorder().now(); }
   Duration since(Duration began) { return std::chrono::ceil<std::chrono::milliseconds>(now() - began); }
+
+  void inject(nemesis::Injector& injector, const nemesis::Fault& fault, const nemesis::Node& node) {
+    steps_.push_back({script::Await{script::Elapsed{since(std::exchange(last_step_, now()))}}});
+    steps_.push_back({script::Inject{.fault = fault, .nodes = {node}}});
+    injector.inject(steps_.size(), fault, {.nodes = {node}});
+  }
+
+  void heal(nemesis::Injector& injector) {
+    std::get<script::Inject>(steps_.back().action).duration = since(std::exchange(last_step_, now()));
+    injector.heal(steps_.size());
+  }
 
   void sleep() {
     session_.rethrow_failures();
@@ -145,10 +179,10 @@ class Measurement {
     };
     const std::unique_ptr<nemesis::Injector> injector = session_.make_injector();
     const nemesis::Node leader = await_leader({});
-    injector->inject(++fault_id_, nemesis::Pause{}, {.nodes = {leader}});
+    inject(*injector, nemesis::Pause{}, leader);
     const Duration began = now();
     await_leader({leader});
-    injector->heal(fault_id_);
+    heal(*injector);
     return since(began);
   }
 
@@ -158,9 +192,9 @@ class Measurement {
     for (const Endpoint& paused : session_.endpoints()) {
       std::vector<Endpoint> others = session_.endpoints();
       std::erase(others, paused);
-      injector->inject(++fault_id_, nemesis::Pause{}, {.nodes = {paused.node}});
+      inject(*injector, nemesis::Pause{}, paused.node);
       longest = std::max(longest, await_write({*this, others, plan_.nodes - 1, timeout}, "of pausing " + paused.node));
-      injector->heal(fault_id_);
+      heal(*injector);
       if (longest > std::max<Duration>(3s, 2 * timeout)) break;  // that was the leader
       await_write({*this, session_.endpoints(), plan_.nodes, timeout}, "of resuming " + paused.node);
     }
@@ -221,10 +255,10 @@ class Measurement {
                                      : members.back();
     std::vector<Endpoint> others = session_.endpoints();
     std::erase_if(others, [&](const Endpoint& one) { return one.node == absent; });
-    injector->inject(++fault_id_, nemesis::Kill{}, {.nodes = {absent}});
+    inject(*injector, nemesis::Kill{}, absent);
     await_write({*this, others, volume.value_bytes > 0 ? 4 : 32, 3s, volume.value_bytes}, "of killing " + absent,
                 volume.writes);
-    injector->heal(fault_id_);
+    heal(*injector);
     session_.cluster().why_not_ready(absent,
                                      std::chrono::ceil<std::chrono::milliseconds>(session_.target().ready_within));
     if (has_duty(session_.target(), absent, &Role::serves))
@@ -252,8 +286,8 @@ class Measurement {
   const Plan& plan_;
   ClusterSession session_;
   checker::Process first_process_ = 0;
-  std::uint64_t fault_id_ = 0;
-  Duration startup_{0};
+  std::vector<script::Step> steps_;  // that repeat the measurement
+  Duration startup_{0}, last_step_{0};
   bool has_started_ = false;
 };
 
@@ -262,7 +296,7 @@ class Measurement {
 Calibration measure_target(const TargetFile& file, const std::filesystem::path& binary,
                            const std::vector<std::string>& hosts, const std::filesystem::path& directory) {
   // Until more is known the target counts as slow, which lengthens the timeouts that its file does not declare.
-  const TargetFile slow = with_calibration(file, {.startup = 12s, .failover = 4s});
+  const TargetFile slow = with_calibration(file, {.startup = 12s, .failover = slow_failover});
   Plan plan;
   plan.name = "calibration";
   plan.seed = 0;
@@ -272,7 +306,7 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
   plan.workload = calibration_workload(file.target);
   plan.checks = {"log-alarms", "status"};  // all writers send the same values
   plan.clients = calibration_clients;
-  plan.duration = 5s;  // for a replay
+  plan.duration = 5s;  // for a replay without faults
   if (!file.target.activities.empty() && can_snapshot_often(file.target)) plan.knobs["snapshots"] = "often";
   const NodeSetup setup = setup_for({.settings = plan}, slow.target, binary);
   const Target target = with_setup(slow.target, plan, setup);
@@ -298,9 +332,15 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
       os::log_warning("the calibration is incomplete (logs in {}): {}", as_typed(directory), error.what());
     }
     write_file(result_file, to_yaml(result));
-    if (!measurement || !measurement->stop()) return 0;
+    if (!measurement) return 0;
+    const script::Script steps = measurement->as_scenario(result);
+    if (!measurement->stop()) return 0;
     measurement.reset();
-    write_test(with_schedule({.target = slow, .build = binary}, plan), folder);
+    try {
+      write_test(with_script({.target = slow, .build = binary}, steps), folder);
+    } catch (const ConfigError&) {  // a scenario cannot name the nodes of every role
+      write_test(with_schedule({.target = slow, .build = binary}, plan), folder);
+    }
     check_and_report({.plan = plan, .target = target, .folder = folder});
     return 0;
   };
