@@ -112,6 +112,23 @@ class Reports(Project):
             self.expect(0, "shrink", "store/latest", *flags)
             self.assertIn("power-failure", (self.root / "store/latest" / file).read_text())
 
+    def long_scenario(self, *steps):
+        """One step per line, since a step is identified by its line."""
+        (self.root / "long.yaml").write_text("name: long\ndescription: long\nnodes: 1\nexploratory: true\nsteps:\n" +
+                                             "".join(f"- {json.dumps(step)}\n" for step in steps))
+        return "./long.yaml"
+
+    def test_a_crash_that_a_timer_triggers_is_shrunk_to_its_cause_and_a_wait_without_running_all_steps(self):
+        launcher = (self.root / "launch").read_text()
+        timer = 'mkdir "$4/../started" || (sleep 25; kill -SEGV $$) &\nulimit -c 0\nexec'
+        (self.root / "launch").write_text(launcher.replace("exec", timer))
+        self.target(**{"elects-within": "30s"})
+        filler = [step for value in range(2, 30) for step in ({"sleep": "1s"}, write(value))]
+        self.simulate(1, self.long_scenario(write(1), {"kill": {"nodes": "n1", "duration": "10ms"}}, *filler))
+        for flags in [], ["--regression"]:
+            output = self.expect(0, "shrink", "store/latest", *flags, says=r"and a wait.* steps [23] \(originally")
+            self.assertNotRegex(output, r"with (a scenario of )?\d\d steps")
+
     def test_a_failure_of_the_calibration_is_replayed_and_shrunk_with_its_faults(self):
         raftd = Path(ORDEAL).with_name("raftd")
         (self.root / "launch").write_text(f'#!/bin/sh\nmkdir "$NODE/started" || echo ALARM\nexec {raftd} "$@"\n')

@@ -30,7 +30,7 @@ class ExactShrinker {
       return std::nullopt;
     }
     const StillFails test = std::bind_front(&ExactShrinker::fails, this);
-    best = minimize(make_cheaper(follow_leads(*best, leads, test), test), test);
+    best = minimize(make_cheaper(*best, test), test);
     if (is_cut_short_) options_.report("the search ended early, so the result may not be minimal");
     const std::string text = to_yaml(*best);
     const std::string digest = digests_.at(text);
@@ -55,9 +55,13 @@ class ExactShrinker {
       all.settings.seed = run_.test.seed() + attempt;
       const Script prefix =
           run_.test.policy.checks_steps
-              ? up_to_line(all, static_cast<std::uint64_t>(leads.last_ended))
+              ? up_to_line(all, static_cast<std::uint64_t>(std::min(leads.last_ended, leads.failed_line - 1)))
               : up_to_time(all, std::chrono::ceil<std::chrono::milliseconds>(results.load_ended - results.load_began));
+      // One run decides, so a part that fails saves the run of all steps.
+      if (const Script part = follow_leads(prefix, leads, std::bind_front(&ExactShrinker::fails, this)); part != prefix)
+        return part;
       for (const Script& script : {prefix, all}) {
+        if (attempt % 4 < 3 && script.steps.size() > 2 * prefix.steps.size()) continue;  // it costs far more
         if (fails(script, fmt::format("{} and seed {}", counted(script.steps.size(), "step"), *all.settings.seed)) ==
             true)
           return script;
@@ -67,6 +71,7 @@ class ExactShrinker {
   }
 
   std::optional<bool> fails(const Script& candidate, const std::string& change) {
+    if (is_cut_short_) return std::nullopt;
     if (!keeps_preconditions(original_, candidate)) return false;
     const std::string text = to_yaml(candidate);
     if (digests_.contains(text)) return !digests_.at(text).empty();

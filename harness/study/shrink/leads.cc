@@ -42,8 +42,11 @@ Leads leads_in(const RunDirectory& directory, const RecordedRun& run) {
   };
   const auto crashes = std::ranges::count(run.results->failures, FailureKind::crash, &RunFailure::kind);
   if (const auto exits = unexpected_exits(*run.results);
-      failure.kind == FailureKind::crash && crashes == 1 && !exits.empty())
+      failure.kind == FailureKind::crash && crashes == 1 && !exits.empty()) {
     leads.failed_line = line_at(exits.front().time);
+    const auto time = std::chrono::floor<std::chrono::seconds>((exits.front().time - run.results->load_began) * 5 / 4);
+    if (!step_ends.empty()) leads.delay = std::min<script::Duration>(time, run.test.target.target.elects_within);
+  }
   if (const std::vector<FailureMoment> moments = locate_failure(*run.results, digest, directory).moments;
       !moments.empty()) {
     leads.first_line = line_at(moments.front().time);

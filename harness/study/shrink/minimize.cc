@@ -60,8 +60,12 @@ void set_nodes(Script& script, int nodes) {
 
 using StepFilter = std::function<bool(const Step&)>;
 
+constexpr const char* final_wait = "the final wait";  // the text of that step, which is removed only on its own
+
 StepFilter in_lines(int first, int end = Leads::no_line) {
-  return [=](const Step& step) { return step.line >= first && step.line < end; };
+  return [=](const Step& step) {
+    return step.line >= first && step.line < end && (step.text != final_wait || end == first + 1);
+  };
 }
 
 // A wait for a leader excludes nodes because of faults. Without those faults, it could wait in vain.
@@ -109,6 +113,16 @@ void remove_steps(Script& script, const StepFilter& is_removed) {
     }
     if (!scope.add(step)) script.steps.push_back(std::move(step));
   }
+}
+
+// The load stays if the script has no request of its own.
+void drop_load(Script& script) {
+  if (!script.has_load || std::ranges::none_of(script.steps, [](const Step& step) { return call_in(step); })) return;
+  script.has_load = false;
+  script.settings.workload = workloads::RegisterSpec();
+  remove_steps(script, [](const Step& step) {
+    return std::holds_alternative<script::SwitchLoad>(step.action) || script::awaited<script::ClientsContinue>(step);
+  });
 }
 
 // If the step waits for a leader, later steps get the names that the previous wait has bound, so that it can be
@@ -192,9 +206,16 @@ class Search {
   Script follow(const Leads& leads) {
     std::vector<int> rounds = rounds_of(best_);
     std::erase_if(rounds, [&](int line) { return line > leads.first_line; });
-    for (std::size_t count = 1; count < 2 * rounds.size(); count *= 2) {
+    const std::size_t size = best_.steps.size();
+    for (std::size_t count = 1; best_.steps.size() == size && (count < 2 * rounds.size() || count < 16); count *= 2) {
       const int first = rounds[rounds.size() - std::min(count, rounds.size())];
-      if (try_without([&](const Step& step) { return step.line < first || step.line > leads.last_line; })) break;
+      if (count < 2 * rounds.size() &&
+          try_without([&](const Step& step) { return step.line < first || step.line > leads.last_line; }))
+        break;
+      if (count < 16) try_waiting_after(size * count / 16, leads.delay);
+    }
+    for (const std::size_t eighths : {6U, 7U}) {
+      if (best_.steps.size() == size) try_waiting_after(size * eighths / 8, leads.delay);
     }
     try_edit("only the faults that the experiments have not ruled out", [&](Script& script) {
       script = without_faults(script, [&](const Step& step) { return leads.unneeded_faults.contains(kind_of(step)); });
@@ -207,7 +228,7 @@ class Search {
       if (!best_.has_load || (best_.settings.rate > 0 && best_.settings.rate < 2 * rate)) return;
       try_edit(fmt::format("{} operations per second", rate), [&](Script& script) { script.settings.rate = rate; });
     };
-    remove_load();
+    try_edit("no background load", drop_load);
     lower_rate(50);
     end_earlier();
     for (std::ptrdiff_t count = 1; count < std::ssize(best_.steps); count += 1 + count / 2) {
@@ -264,6 +285,18 @@ class Search {
     return 8 * candidate.steps.size() <= 7 * best_.steps.size() && try_smaller(candidate);
   }
 
+  // A failure that a timer triggers would otherwise need all later steps, just to pass the time. Without load, the wait
+  // costs little in the simulator.
+  void try_waiting_after(std::size_t count, script::Duration delay) {
+    if (delay.count() == 0 || count == 0 || scheduled_duration(best_)) return;
+    Script candidate = up_to_line(best_, static_cast<std::uint64_t>(best_.steps[count - 1].line - 1));
+    if (std::ranges::all_of(candidate.steps, [](const Step& step) { return fault_kind_of(step).empty(); })) return;
+    drop_load(candidate);
+    candidate.steps.push_back({script::Await{script::Elapsed{delay}}, best_.steps.back().line + 1, final_wait});
+    if (candidate.steps.size() < best_.steps.size())
+      accept(candidate, fmt::format("the first {} and a wait", counted(count, "step")));
+  }
+
   void remove_rounds() {
     for (std::size_t size = rounds_of(best_).size() / 2; size > 0; size /= 2) {
       best_ = numbered(best_);  // the line identifies a step while others are removed
@@ -278,7 +311,8 @@ class Search {
     for (const Step& step : best_.steps) ++counts[kind_of(step)];
     for (const auto& [kind, count] : counts) {
       if (count > 1 && counts.size() > 1)
-        try_without([&, &removed = kind](const Step& step) { return kind_of(step) == removed; });
+        try_without(
+            [&, &removed = kind](const Step& step) { return kind_of(step) == removed && step.text != final_wait; });
     }
   }
 
@@ -342,24 +376,12 @@ class Search {
     edit("no sessions", [](Bulk& bulk) { bulk.sessions = false; });
   }
 
-  void remove_load() {
-    if (!best_.has_load || std::ranges::none_of(best_.steps, [](const Step& step) { return call_in(step); })) return;
-    try_edit("no background load", [](Script& script) {
-      script.has_load = false;
-      script.settings.workload = workloads::RegisterSpec();
-      remove_steps(script, [](const Step& step) {
-        return std::holds_alternative<script::SwitchLoad>(step.action) ||
-               script::awaited<script::ClientsContinue>(step);
-      });
-    });
-  }
-
   void reduce_settings() {
     // Only odd numbers are tried, because clusters usually have an odd size.
     for (int nodes = best_.settings.nodes / 2 * 2 - 1; nodes >= 3; nodes -= 2) {
       if (!try_edit(fmt::format("{} nodes", nodes), [&](Script& script) { set_nodes(script, nodes); })) break;
     }
-    remove_load();
+    try_edit("no background load", drop_load);
     if (!best_.has_load) return;
     for (int clients = best_.settings.clients / 2; clients >= 2; clients /= 2) {
       if (!try_edit(fmt::format("{} clients", clients), [&](Script& script) { script.settings.clients = clients; }))

@@ -39,11 +39,12 @@ struct Leads {
   int failed_line = no_line;                      // the step that found the failure, or during which a node crashed
   int first_line = no_line, last_line = no_line;  // the steps during which the evidence arose
   std::set<std::string> unneeded_faults{};        // kinds, by experiment
+  script::Duration delay{0};                      // how long after its cause the failure may have come
 };
 
 // These lower the cost of every later candidate. The first tries only the rounds of the evidence, and then ever more
-// rounds before them. The second tries an earlier end, only the last scheduled faults, moved to the start, and a lower
-// rate.
+// rounds before them; if there is a delay, it also tries the first steps followed by a wait. The second tries an
+// earlier end, only the last scheduled faults, moved to the start, and a lower rate.
 script::Script follow_leads(script::Script failing, const Leads& leads, const StillFails& still_fails);
 script::Script make_cheaper(script::Script failing, const StillFails& still_fails);
 

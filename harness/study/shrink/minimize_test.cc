@@ -200,6 +200,23 @@ TEST(FollowLeads, TriesTheRoundOfTheEvidenceThenMoreRoundsAndThenTheResultsOfExp
             std::string::npos);
 }
 
+TEST(FollowLeads, ReplacesTheStepsThatOnlyPassTheTimeUntilADelayedFailureByAWait) {
+  script::Script all = rounds(8);
+  all.has_load = true;
+  // A timer that the first pause starts fires after 20 further steps, or after a wait.
+  const StillFails fails = [](const script::Script& script, const std::string&) {
+    const std::string text = to_yaml(script);
+    return text.find("nodes: F1,") != std::string::npos &&
+           (script.steps.size() > 22 || text.find("sleep: 8s") != std::string::npos);
+  };
+  const int last = all.steps.back().line;
+  const script::Script part = follow_leads(all, {.first_line = last, .last_line = last, .delay = 8s}, fails);
+  EXPECT_FALSE(part.has_load);
+  EXPECT_EQ(
+      minimize(part, fails).steps,
+      script_of("steps: [await: {leader: L1, followers: F1}, pause: {nodes: F1, duration: 100ms}, sleep: 8s]").steps);
+}
+
 TEST(WithOnlyFaults, RemovesTheOtherKindsWithTheStepsThatNameThemAndKeepsTheirTime) {
   const script::Script all = script_of(R"(steps:
   - pause: {as: p, nodes: n1, when: [{acknowledged: 3}], within: 1s}

@@ -17,7 +17,9 @@ bool shows_same_bug(const FailedRun& candidate, const FailedRun& original) {
       found.failures, [&](const RunFailure& one) { return one.kind == first.kind && one.anomaly == first.anomaly; });
 }
 
-Tally trial_of_candidate(const Test& candidate, const FailedRun& original, TrialOptions options) {
+Tally trial_of_candidate(Test candidate, const FailedRun& original, TrialOptions options) {
+  candidate.policy.stops_at_crash |=
+      first_failure(original.results).kind == FailureKind::crash && original.results.failures.size() == 1;
   options.counts = [&](const RunSpec& run, const Results& results) {
     return shows_same_bug({RunDirectory(run.directory), results}, original);
   };

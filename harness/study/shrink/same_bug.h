@@ -16,6 +16,7 @@ struct FailedRun {
 // Stricter than is_same_failure(): a search tries many tests, so it would drift to the bug that is easiest to trigger.
 bool shows_same_bug(const FailedRun& candidate, const FailedRun& original);
 
-Tally trial_of_candidate(const Test& candidate, const FailedRun& original, TrialOptions options);
+// If the original is a crash, a run ends at its first crash.
+Tally trial_of_candidate(Test candidate, const FailedRun& original, TrialOptions options);
 
 }  // namespace ordeal::harness

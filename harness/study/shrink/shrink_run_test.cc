@@ -3,6 +3,9 @@
 #include "harness/study/shrink/shrink_rules.h"
 
 #include <gmock/gmock.h>
+#include <unistd.h>
+
+#include "harness/record/directory/scratch_directory.h"
 
 namespace ordeal::harness {
 namespace {
@@ -57,6 +60,20 @@ TEST(ShowsSameBug, TellsALaggingNodeFromAStalledCluster) {
   EXPECT_TRUE(is_same_bug(candidate, original));
   candidate.outage->lagging.clear();
   EXPECT_FALSE(is_same_bug(candidate, original));
+}
+
+TEST(TrialOfCandidate, EndsARunAtItsFirstCrashOnlyIfThatIsAllThatItLooksFor) {
+  const ScratchDirectory scratch(::testing::TempDir() + "trial-of-candidate-" + std::to_string(::getpid()));
+  const auto stops = [&](const std::vector<std::string>& fingerprints) {
+    std::optional<bool> stopped;
+    const auto note = [&](const RunSpec& run, const RunOutcome&) { stopped = run.test.policy.stops_at_crash; };
+    trial_of_candidate({}, {RunDirectory("/nonexistent"), failed_with(fingerprints)},
+                       {.batch = {.program = "/bin/true"}, .directory = scratch.path(), .finished = note});
+    return stopped.value();
+  };
+  EXPECT_TRUE(stops({"exits/abort/nodes"}));
+  EXPECT_FALSE(stops({"exits/abort/nodes", "exits/panic/nodes"}));
+  EXPECT_FALSE(stops({"linearizable/lost-write/nodes"}));
 }
 
 script::Script script_with_steps(const std::string& steps) {
