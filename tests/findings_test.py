@@ -225,7 +225,8 @@ class Green(Findings):
 
     def test_a_short_search_is_amber_and_leads_to_a_longer_one(self):
         self.target(nodes=1)
-        self.expect(0, *self.campaign("storm", seeds=None), says="too short to mean much.* Next: .* --budget 10m")
+        self.expect(0, *self.campaign("storm", seeds=None),
+                    says=r"too short to mean much.* at least --budget (\w+)\..* Next: .* --budget \1`")
         self.assertIn('<header class="not-exercised">', self.summary("campaign.html"))
 
     def test_the_check_of_a_target_starts_its_driver_and_counts_what_it_skipped(self):

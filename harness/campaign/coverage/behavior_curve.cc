@@ -13,7 +13,7 @@ namespace ordeal::harness {
 namespace {
 
 const char* curve_name(const BehaviorCurve& curve) {
-  return curve.kind == BehaviorKind::log_template ? "Log-line templates" : "Interruptions (activity, point, fault)";
+  return curve.kind == BehaviorKind::log_template ? "Distinct log messages" : "Combinations of a fault and its timing";
 }
 
 Markup curve_chart(const BehaviorCurve& curve) {

@@ -28,7 +28,7 @@ BehaviorCurve behavior_curve(BehaviorKind kind, std::vector<FirstSeen> behaviors
 // "still rising" if the last quarter of the runs added more than 1 %; else "flat", "too few runs" or "limit reached".
 const char* curve_trend(const BehaviorCurve& curve);
 
-// "Log-line templates: 31, with 2 new in the last 25 of 100 runs (still rising)."
+// "Distinct log messages: 31, with 2 new in the last 25 of 100 runs (still rising)."
 std::string curve_summary(const BehaviorCurve& curve);
 Markup curve_html(const BehaviorCurve& curve);
 

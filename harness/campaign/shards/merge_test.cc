@@ -84,7 +84,7 @@ TEST_F(MergedShards, CombineTheirCoverage) {
   CampaignIndex index(last_);
   const CampaignSummary night = summarize_campaign(index, index.campaign(1).value(), {}, "2026-12-18");
   EXPECT_THAT(to_markdown(night, ""),
-              testing::HasSubstr("- Log-line templates: 3, with 1 new in the last 1 of 2 runs (still rising).\n"
+              testing::HasSubstr("- Distinct log messages: 3, with 1 new in the last 1 of 2 runs (still rising).\n"
                                  "- Code of build `mine`: 66.6% of 3 lines. A tool failed.\n"));
   EXPECT_THAT(to_json(night), testing::HasSubstr(R"({"text":"both","first_run":1})"));
   EXPECT_THAT(to_html(night), testing::HasSubstr(R"(<a href="coverage-1.html">66.6%)"));

@@ -105,7 +105,8 @@ std::string command_after(const CampaignSummary& night, const fs::path& store, s
   if (!night.harness_failures.empty()) return ordeal_command({"doctor"});
   if (outcome_of(night).code == ExitCode::valid && needs_more_time(night) && !arguments.empty()) {
     const double minutes = std::max(10.0, std::ceil(4 * night.campaign.spent_s / 60));
-    arguments.insert(arguments.end(), {"--budget", fmt::format("{}m", minutes)});
+    const std::string advised = advised_budget(night);
+    arguments.insert(arguments.end(), {"--budget", advised.empty() ? fmt::format("{}m", minutes) : advised});
     return ordeal_command(arguments);
   }
   constexpr double longest_manual_s = 3600;

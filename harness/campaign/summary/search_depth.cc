@@ -1,6 +1,7 @@
 #include "harness/campaign/summary/search_depth.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -9,11 +10,15 @@
 #include "checker/coverage/situations.h"
 #include "harness/campaign/numbered_run.h"
 #include "harness/text/quantities.h"
+#include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
 namespace {
 
 constexpr std::uint64_t min_runs = 20;
+// See the rates in docs/results/bugs-found.md. A failure that occurs in 1 of n runs stays hidden for 3n runs with a
+// probability of 5%.
+constexpr std::uint64_t rare_bug_one_in = 1000, runs_for_rare_bug = 3 * rare_bug_one_in;
 
 const CampaignCoveragePoint* find_point(const CampaignSummary& night, std::string_view name) {
   const auto found = std::ranges::find(night.situations, name, &CampaignCoveragePoint::name);
@@ -26,6 +31,12 @@ std::uint64_t count_runs(const CampaignSummary& night, std::uint64_t (*counts)(c
   for (const PlanTally& row : night.plans) by_build[row.build] += counts(row);
   const auto fewest = std::ranges::min_element(by_build, {}, [](const auto& entry) { return entry.second; });
   return fewest == by_build.end() ? 0 : fewest->second;
+}
+
+// Only generated runs are independent samples. A known failure may have ended its run before another could show.
+std::uint64_t independent_passes(const CampaignSummary& night) {
+  if (!defines_search(night.campaign.definition)) return 0;
+  return count_runs(night, [](const PlanTally& row) { return source_named(row.plan).is_search ? row.passed : 0; });
 }
 
 }  // namespace
@@ -63,6 +74,10 @@ std::vector<std::string> unreached_points(const CampaignSummary& night) {
         fmt::format("{} ({})", situation.words,
                     point != nullptr ? point->why_never : fmt::format("unknown: no run observed {}", field)));
   }
+  std::vector<std::string_view> unused = nemesis::kinds_of_faults();
+  std::erase(unused, nemesis::Transfer::name);  // a step requests it without recording a fault
+  for (const CoverageRow& row : night.faults) std::erase(unused, row.what.substr(0, row.what.find(' ')));
+  if (!unused.empty()) sentences.push_back(fmt::format("faults that no run injected: {}", fmt::join(unused, ", ")));
   return sentences;
 }
 
@@ -77,25 +92,26 @@ bool needs_more_time(const CampaignSummary& night) {
   return is_too_short(night) || (!night.never_run.empty() && !defines_search(night.campaign.definition));
 }
 
-// A failure that occurs in 1 of n runs stays hidden for 3n runs with a probability of 5%.
+std::string advised_budget(const CampaignSummary& night) {
+  const std::uint64_t runs = independent_passes(night);
+  if (runs == 0 || runs >= runs_for_rare_bug) return "";
+  const double minutes = night.campaign.spent_s / 60 * runs_for_rare_bug / static_cast<double>(runs);
+  return minutes > 120 ? fmt::format("{}h", std::ceil(minutes / 60))
+                       : fmt::format("{}m", std::max(1.0, std::ceil(minutes)));
+}
+
 std::string search_length_advice(const CampaignSummary& night) {
-  constexpr std::uint64_t rare = 1000, needed = 3 * rare;  // see the rates in docs/results/bugs-found.md
-  // Only these are independent samples. A known failure may have ended its run before another could show.
-  const std::uint64_t runs =
-      count_runs(night, [](const PlanTally& row) { return source_named(row.plan).is_search ? row.passed : 0; });
-  if (!defines_search(night.campaign.definition) || night.new_failures() > 0 || runs == 0) return "";
+  const std::uint64_t runs = independent_passes(night);
+  if (runs == 0 || night.new_failures() > 0) return "";
   std::string text =
       runs < min_runs ? "This search is too short to rule out even a frequent failure."
                       : fmt::format("These {} would have found, with 95% confidence, a failure that occurs in 1 of {}.",
                                     counted(runs, "generated run"), counted(runs / 3, "run"));
-  if (runs >= needed) return text;
-  const double minutes = night.campaign.spent_s / 60 * needed / static_cast<double>(runs);
-  const std::string budget = minutes > 120 ? fmt::format("{}h", std::ceil(minutes / 60))
-                                           : fmt::format("{}m", std::max(1.0, std::ceil(minutes)));
+  if (runs >= runs_for_rare_bug) return text;
   return text + fmt::format(
                     " A bug in a mature system may need {} runs to occur once. At this pace, finding it takes "
                     "at least --budget {}.",
-                    grouped(rare), budget);
+                    grouped(rare_bug_one_in), advised_budget(night));
 }
 
 }  // namespace ordeal::harness

@@ -20,7 +20,8 @@ struct RaftActivity {
 
 std::vector<RaftActivity> raft_activities(const CampaignSummary& night);
 
-// One sentence for each coverage point that no run reached, or that the target cannot show.
+// One sentence for each coverage point that no run reached, or that the target cannot show, and one for the kinds of
+// faults that no run injected.
 std::vector<std::string> unreached_points(const CampaignSummary& night);
 
 // Whether it is a search with too few runs for the generators to try each of their activities once.
@@ -28,6 +29,10 @@ bool is_too_short(const CampaignSummary& night);
 
 // Whether its passes mean little: it is too short, or is a list of tests of which some never ran.
 bool needs_more_time(const CampaignSummary& night);
+
+// The budget that a rare bug needs at this pace, such as "12h". Empty: the pace is unknown, or the search was that
+// long.
+std::string advised_budget(const CampaignSummary& night);
 
 // Which failures the passes rule out, and the budget that a rare bug needs. Empty: it is no search, or has found a new
 // failure.

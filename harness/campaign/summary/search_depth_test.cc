@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "harness/campaign/summary/campaign_report.h"
+
 namespace ordeal::harness {
 namespace {
 
@@ -27,6 +29,20 @@ TEST(SearchDepth, DerivesTheBudgetFromTheBuildWithTheFewestGeneratedRuns) {
     EXPECT_THAT(search_length_advice(ten_minute_search(storms)),
                 testing::AllOf(HasSubstr(says), testing::EndsWith(ends_with)));
   }
+}
+
+TEST(SearchDepth, TheNextCommandHasTheBudgetOfTheAdvice) {
+  CampaignSummary night = ten_minute_search(10);
+  night.plans.resize(2);
+  night.passed = 30;
+  night.campaign.ended = "2026-12-18";
+  EXPECT_THAT(command_after(night, "store", {"campaign", "general"}), testing::EndsWith("--budget 50h"));
+}
+
+TEST(SearchDepth, NamesTheFaultsThatNoRunInjected) {
+  const CampaignSummary night{.faults = {{"kill leader", 5, 4}}, .situations = {{.name = "election-under-load"}}};
+  EXPECT_THAT(unreached_points(night).back(),
+              testing::AllOf(HasSubstr("no run injected"), HasSubstr("clock"), testing::Not(HasSubstr("kill"))));
 }
 
 TEST(SearchDepth, GivesNoAdviceAfterAFailureOrForFixedTests) {

@@ -188,7 +188,8 @@ TEST(SweepJournals, ResumeAllShardsAndSurviveATornLine) {
 }
 
 TEST(SweepReport, SaysIfNothingWasListed) {
-  EXPECT_EQ(SweepReport().headline(), "No disturbance was listed, so none was tried.");
+  EXPECT_EQ(SweepReport().headline(),
+            "No fault was tried, because no injection point, such as a disk write or a message, was found yet.");
 }
 
 TEST(SweepReport, SaysIfAScenarioFailedWithoutADisturbance) {

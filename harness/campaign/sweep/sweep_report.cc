@@ -95,7 +95,8 @@ ExitCode SweepReport::exit_code() const {
 std::string SweepReport::headline() const {
   if (singles.total == 0 && !failures.empty() && !failures.begin()->second.first.disturbances.empty())
     return "FAILED. A scenario failed before any disturbance was tried.";
-  if (singles.total == 0 && failures.empty()) return "No disturbance was listed, so none was tried.";
+  if (singles.total == 0 && failures.empty())
+    return "No fault was tried, because no injection point, such as a disk write or a message, was found yet.";
   std::uint64_t points = 0;
   for (const Activity& activity : activities) points += activity.points - activity.folded;
   const std::string scope = fmt::format("{} at {}", counted(singles.total, "disturbance"), counted(points, "point"));

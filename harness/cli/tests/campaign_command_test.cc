@@ -86,7 +86,8 @@ TEST_F(OrdealRunsSimulated, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
   }
   EXPECT_FALSE(fs::exists(folder / "00001/nodes")) << "it passed";
   EXPECT_FALSE(fs::exists(folder / "00001/coverage"));
-  EXPECT_TRUE(contains(night.out, "- Log-line templates: ") && contains(night.out, "- Interruptions ")) << night.out;
+  EXPECT_TRUE(contains(night.out, "- Distinct log messages: ") && contains(night.out, "- Combinations of a fault "))
+      << night.out;
   EXPECT_TRUE(fs::is_empty(folder_ / "disk"));
 
   write_all(folder_ / "known.yaml", "- {failure: linearizable/stale-read/*, link: \"https://example.org/12\"}\n");
