@@ -38,6 +38,7 @@ endif()
 if(has_simulator)
   set_target_properties(raftd-mutant-equiv-probes PROPERTIES EXCLUDE_FROM_ALL OFF)
   script_test(Pages.TellTheResultOnTheFirstScreen browser_test.py $<TARGET_FILE:ordeal>)
+  script_test(ServedPages.FilterAndLinkTheRuns serve_browser_test.py $<TARGET_FILE:ordeal>)
   script_test(Benchmark.ScoresTheGenerators benchmark_test.py $<TARGET_FILE:ordeal> PROPERTIES COST 100)
 endif()
 

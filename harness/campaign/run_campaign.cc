@@ -39,7 +39,7 @@ class LocalCampaign {
 
   CampaignEnd run() {
     const auto is_enough = [&](const RunRow& run) { return run.number > last_numbered_run && options_.is_enough(run); };
-    if (std::ranges::any_of(index_.runs(row_.id), is_enough)) return CampaignEnd::enough;
+    if (std::ranges::any_of(index_.runs(row_.id, RunStatus::failed), is_enough)) return CampaignEnd::enough;
     const BatchEnd end = run_batch({.next = std::bind_front(&LocalCampaign::next, this),
                                     .finished = std::bind_front(&LocalCampaign::record, this),
                                     .should_stop =
@@ -216,7 +216,7 @@ class LocalCampaign {
                            .jobs = options_.batch.jobs,
                            .avoided = std::bind_front(&LocalCampaign::record_avoided, this),
                            .store = options_.store},
-                          index_.runs(row_.id)};
+                          index_.brief_runs(row_.id)};
   std::map<std::uint64_t, RunRow> running_;
   std::map<std::uint64_t, RunSpec> repeats_;  // in real time, by number
   std::set<std::string> announced_;           // avoided features
@@ -242,15 +242,18 @@ void leave_results_of(const RunDirectory& folder) {
 CampaignEnd run_campaign(const Campaign& campaign, const CampaignRow& row, const CampaignOptions& options,
                          CampaignIndex& index, Ledger& ledger) {
   shrink_store(campaign, options.store, index);  // first, since the new runs may need that space
+  index.prune(campaign.name);
   return LocalCampaign(campaign, row, options, index, ledger).run();
 }
 
 void shrink_store(const Campaign& campaign, const fs::path& store, CampaignIndex& index) {
   const auto oldest = std::chrono::system_clock::now() -
                       std::chrono::duration_cast<std::chrono::system_clock::duration>(campaign.keep.age);
-  const std::vector<RunRow> runs = index.kept_runs(campaign.name);
+  KeepRules rules = campaign.keep;
+  const auto [runs, other_bytes] = index.kept_runs(campaign.name, utc_text(oldest), rules.size);
+  rules.size -= other_bytes;
   std::set<fs::path> pages;
-  for (const RetentionChange& change : retention_changes(runs, campaign.keep, utc_text(oldest))) {
+  for (const RetentionChange& change : retention_changes(runs, rules, utc_text(oldest))) {
     if (!is_of_a_run(change.run->folder)) {
       throw std::runtime_error(
           fmt::format("{}: the index locates run {} in \"{}\", which is not a run directory, so nothing there was "

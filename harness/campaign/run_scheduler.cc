@@ -9,25 +9,26 @@
 
 namespace ordeal::harness {
 
-RunScheduler::RunScheduler(const Campaign& campaign, SchedulerOptions options, const std::vector<RunRow>& done)
+RunScheduler::RunScheduler(const Campaign& campaign, SchedulerOptions options, const std::vector<BriefRun>& done)
     : campaign_(campaign),
       options_(std::move(options)),
       sweeps_(open_sweeps(campaign, {.store = options_.store, .seed = options_.seed, .shard = options_.shard})) {
-  for (const RunRow& row : done) {
+  for (const BriefRun& row : done) {
     const auto plan = std::ranges::find(campaign.plans, row.plan, &CampaignPlan::name) - campaign.plans.begin();
     if (row.number <= last_numbered_run)
       done_[row.number] = {row.number, static_cast<std::size_t>(plan), (row.number - 1) % campaign.builds.size(),
                            row.seed};
   }
   // The index does not record overload, so runs without a verdict are not held against their features.
-  for (const RunRow& row :
+  for (const BriefRun& row :
        std::span(done).last(std::min(done.size(), FeatureFilter::window * campaign.builds.size()))) {
     std::optional<NumberedRun> run = numbered_run(campaign, options_.seed, row.number);
     if (run && done_.contains(row.number) && shares_.includes(done_.at(row.number).plan)) run = done_.at(row.number);
     if (!run || is_sweep(*run) || !is_conclusive(row.outcome) || campaign.plans[run->plan].name != row.plan) continue;
+    RunFailure failure{.fingerprint = row.fingerprint};
+    if (!row.fingerprint.empty()) complete_stored(failure);
     seeds_.filter(run->build)
-        .observe_verdict(seeds_.with_seed({{*run}}, row.seed).front().profile.features,
-                         row.failures.empty() ? "" : row.failures.front().without_fault());
+        .observe_verdict(seeds_.with_seed({{*run}}, row.seed).front().profile.features, failure.without_fault());
   }
 }
 
@@ -38,6 +39,10 @@ const ScheduledRun* RunScheduler::peek(std::uint64_t spare_bytes) {
   const std::uint64_t first_number = next_number_;
   for (int skipped = 0; queue_.empty(); next_number_ += campaign_.builds.size()) {
     if (!options_.shard.has(next_number_, campaign_.builds.size())) continue;
+    // Deriving a run from its number is slow, and a resumed campaign has ended most rounds.
+    const auto ended =
+        std::distance(done_.lower_bound(next_number_), done_.lower_bound(next_number_ + campaign_.builds.size()));
+    if (ended == std::ssize(campaign_.builds)) continue;
     std::optional<NumberedRun> first = numbered_run(campaign_, options_.seed, next_number_);
     if (!first) return nullptr;
     if (shares_.includes(first->plan)) first = assign_by_share(*first);

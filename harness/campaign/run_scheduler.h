@@ -38,7 +38,7 @@ struct SchedulerOptions {
 class RunScheduler {
  public:
   // The campaign must outlive it. `done`: the runs that ended before the campaign was resumed, by ascending number.
-  RunScheduler(const Campaign& campaign, SchedulerOptions options, const std::vector<RunRow>& done = {});
+  RunScheduler(const Campaign& campaign, SchedulerOptions options, const std::vector<BriefRun>& done = {});
 
   // The run that start() would return; nullptr: there is none for now. A new run may use `spare_bytes` of the disk.
   const ScheduledRun* peek(std::uint64_t spare_bytes = std::numeric_limits<std::uint64_t>::max());

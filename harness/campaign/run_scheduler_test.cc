@@ -13,6 +13,12 @@
 namespace ordeal::harness {
 namespace {
 
+std::vector<BriefRun> as_brief(const std::vector<RunRow>& rows) {
+  std::vector<BriefRun> ended;
+  for (const RunRow& row : rows) ended.push_back({row.number, row.seed, row.outcome, row.plan, row.fingerprint});
+  return ended;
+}
+
 using namespace std::chrono_literals;
 
 // 70 % of the runs have io-error, and the large runs more often than the small runs.
@@ -60,7 +66,7 @@ class ModelCampaign : public testing::Test {
 
   // Only the first build has the bugs.
   std::vector<RunRow> execute(std::size_t runs, std::vector<RunRow> rows = {}) {
-    RunScheduler scheduler(campaign_, options_, rows);
+    RunScheduler scheduler(campaign_, options_, as_brief(rows));
     while (rows.size() < runs && scheduler.peek() != nullptr) {
       const NumberedRun run = scheduler.peek()->run;
       EXPECT_EQ(scheduler.start(1h).test.seed(), run.seed);
@@ -212,7 +218,7 @@ class SharedCampaign : public ModelCampaign {
 
   // The runs of the first plan cost 1 s, and all others 10 s.
   std::vector<RunRow> execute(std::size_t runs, std::vector<RunRow> rows = {}) {
-    RunScheduler scheduler(campaign_, options_, rows);
+    RunScheduler scheduler(campaign_, options_, as_brief(rows));
     while (rows.size() < runs) {
       const NumberedRun run = scheduler.peek()->run;
       RunOutcome outcome = outcome_with("");

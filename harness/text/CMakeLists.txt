@@ -2,8 +2,8 @@
 find_library(RE2_LIBRARY re2 REQUIRED)
 add_library(harness_embedded STATIC)
 target_include_directories(harness_embedded PRIVATE ${PROJECT_SOURCE_DIR})
-set(templates campaign.html drawing.svg evidence.html explorer.js junit.xml logs.js page.html report.html serve.html
-              style.css sweep.html)
+set(templates campaign.html drawing.svg evidence.html explorer.js filter.js junit.xml logs.js page.html report.html
+              serve.html style.css sweep.html)
 list(TRANSFORM templates PREPEND ../report/html/templates/)
 ordeal_embed(harness_embedded ${templates} ../cluster/protocols/grpc_gateway.py)
 

@@ -46,9 +46,9 @@ Markup curve_chart(const BehaviorCurve& curve) {
 
 }  // namespace
 
-BehaviorCurve behavior_curve(BehaviorKind kind, std::vector<FirstSeen> behaviors, const std::vector<RunRow>& runs) {
+BehaviorCurve behavior_curve(BehaviorKind kind, std::vector<FirstSeen> behaviors, const std::vector<BriefRun>& runs) {
   BehaviorCurve curve{.kind = kind, .behaviors = std::move(behaviors)};
-  for (const RunRow& run : runs) {
+  for (const BriefRun& run : runs) {
     const auto later = std::ranges::upper_bound(curve.behaviors, run.number, {}, &FirstSeen::run);
     curve.totals.push_back(static_cast<std::size_t>(later - curve.behaviors.begin()));
   }

@@ -23,7 +23,7 @@ struct BehaviorCurve {
 };
 
 // Both lists are ordered by run number.
-BehaviorCurve behavior_curve(BehaviorKind kind, std::vector<FirstSeen> behaviors, const std::vector<RunRow>& runs);
+BehaviorCurve behavior_curve(BehaviorKind kind, std::vector<FirstSeen> behaviors, const std::vector<BriefRun>& runs);
 
 // "still rising" if the last quarter of the runs added more than 1 %; else "flat", "too few runs" or "limit reached".
 const char* curve_trend(const BehaviorCurve& curve);

@@ -55,7 +55,7 @@ TEST(BehaviorCurves, RiseWhileTheLastQuarterOfTheRunsAddsMoreThanOnePercent) {
                {8, 9, 2, "too few runs"},
                {40, max_behaviors, 2, "limit reached"}};
   for (const auto& [count, in_first_run, last_discovery, trend] : table) {
-    std::vector<RunRow> runs;
+    std::vector<BriefRun> runs;
     for (std::size_t at = 1; at <= count; ++at) runs.push_back({.number = 3 * at});  // as in one of three shards
     std::vector<FirstSeen> seen(in_first_run, {.run = 3});
     seen.push_back({.run = 3 * last_discovery});

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <chrono>
 #include <iterator>
 #include <map>
@@ -76,6 +77,44 @@ constexpr const char* migrations[] = {
     R"(UPDATE run SET plan = 'random' WHERE plan IN ('drawn', 'varied');
        UPDATE campaign SET definition = replace(replace(definition, '; drawn ', '; random '), '; varied ', '; random ');)",
     "ALTER TABLE run DROP COLUMN former_fingerprints;",
+    // Inserts the runs again, so that the trigger counts them. `origin` is explained in add_runs_of().
+    R"(ALTER TABLE campaign ADD COLUMN kept_bytes INTEGER NOT NULL DEFAULT 0;
+       ALTER TABLE campaign ADD COLUMN is_pruned INTEGER NOT NULL DEFAULT 0;
+       CREATE TABLE tally (
+         campaign, build, plan, workload, target, build_text, outcome, first_run, runs, ok_operations, load_s,
+         longest_stall_s, PRIMARY KEY (campaign, build, plan, workload, target, build_text, outcome)) WITHOUT ROWID;
+       CREATE TABLE seen (
+         name, fingerprints, first_campaign, last_seen, PRIMARY KEY (name, fingerprints)) WITHOUT ROWID;
+       CREATE TABLE covered (
+         campaign, kind, what, build, origin, times, with_effect,
+         PRIMARY KEY (campaign, kind, what, build, origin)) WITHOUT ROWID;
+       CREATE TABLE part (
+         campaign, name, build, outcome, proof, origin, fair, runs, last_run, why, unverified,
+         PRIMARY KEY (campaign, name, build, outcome, proof, origin)) WITHOUT ROWID;
+       CREATE TRIGGER run_added AFTER INSERT ON run BEGIN
+         INSERT INTO tally VALUES (new.campaign, new.build, new.plan, new.workload, new.target, new.build_text,
+           new.outcome, new.number, 1, new.ok_operations, new.load_s, new.longest_stall_s)
+         ON CONFLICT DO UPDATE SET first_run = min(first_run, new.number), runs = runs + 1,
+           ok_operations = ok_operations + new.ok_operations, load_s = load_s + new.load_s,
+           longest_stall_s = max(longest_stall_s, new.longest_stall_s);
+         INSERT INTO seen SELECT name, new.fingerprint || ' ' || new.fingerprints, id, new.started FROM campaign
+         WHERE new.fingerprint != '' AND id = new.campaign
+         ON CONFLICT DO UPDATE SET first_campaign = min(first_campaign, new.campaign),
+           last_seen = max(last_seen, new.started);
+         UPDATE campaign SET kept_bytes = kept_bytes + new.bytes WHERE new.kept > 0 AND id = new.campaign;
+       END;
+       CREATE TRIGGER run_reduced AFTER UPDATE OF kept, bytes ON run BEGIN
+         UPDATE campaign SET kept_bytes = kept_bytes + (new.kept > 0) * new.bytes - (old.kept > 0) * old.bytes
+         WHERE id = new.campaign;
+       END;
+       DROP INDEX run_by_fingerprint;
+       PRAGMA defer_foreign_keys = ON;
+       CREATE TABLE earlier_run AS SELECT * FROM run;
+       DELETE FROM run;
+       INSERT INTO run SELECT * FROM earlier_run;
+       DROP TABLE earlier_run;
+       CREATE INDEX run_by_outcome ON run (campaign, outcome);
+       CREATE INDEX run_by_age ON run (campaign, kept, started);)",
     R"(ALTER TABLE known ADD COLUMN log TEXT NOT NULL DEFAULT '';
        CREATE TABLE bug (name, id, target, first_seen, promises, lines, runs, campaign, PRIMARY KEY (name, id));)",
 };
@@ -160,6 +199,39 @@ void add_behaviors(Database& database, std::int64_t campaign, std::uint64_t run,
   }
 }
 
+// The table `coverage` holds rows only within a transaction. This moves them, for the runs from `first_id` on, to the
+// sums in `covered`, and counts each of those runs in the parts that untested() examines. The `proof` of a run is 0 if
+// it tested nothing, 1 if it is unverified, and 2 otherwise.
+void sum_coverage(Database& database, std::int64_t first_id) {
+  constexpr int fair_number = 3;
+  database.run(
+      "INSERT INTO covered SELECT campaign, kind, what, iif(kind = ?, build, ''), 0, sum(times), sum(with_effect) "
+      "FROM coverage CROSS JOIN run ON run = id GROUP BY 1, 2, 3, 4 ON CONFLICT DO UPDATE "
+      "SET times = times + excluded.times, with_effect = with_effect + excluded.with_effect",
+      Covered::situations);
+  // The row of a fault begins with its kind. SQLite takes `why` and `what` from the row that has the maximum.
+  database.run(
+      "WITH named(id, name, fair) AS (SELECT id, 'of ' || plan, ?2 FROM run WHERE id >= ?1 UNION "
+      "SELECT id, '', 1 FROM run WHERE id >= ?1 AND outcome < ?3 UNION "
+      "SELECT run, 'with ' || substr(what, 1, instr(what || ' ', ' ') - 1) || ' faults', ?2 FROM coverage "
+      "WHERE kind = ?4 UNION SELECT run, 'with ' || what, 1 FROM coverage WHERE kind = ?5) "
+      "INSERT INTO part SELECT campaign, name, build, outcome, ifnull(with_effect, 2), 0, fair, count(*), max(number), "
+      "why, what FROM named CROSS JOIN run USING (id) LEFT JOIN coverage ON run = id AND kind = ?6 "
+      "GROUP BY 1, 2, 3, 4, 5 ON CONFLICT DO UPDATE SET runs = runs + excluded.runs, "
+      "last_run = max(last_run, excluded.last_run), why = iif(excluded.last_run > last_run, excluded.why, why), "
+      "unverified = iif(excluded.last_run > last_run, excluded.unverified, unverified)",
+      first_id, fair_number, RunStatus::inconclusive, Covered::faults, Covered::undecided_commands,
+      Covered::unverified);
+  database.run("DELETE FROM coverage");
+}
+
+// SQLite reuses free pages, but never makes the file smaller by itself.
+void release_free_pages(Database& database) try {
+  const auto pages = [&](const char* pragma) { return database.prepare(pragma).single<std::int64_t>(); };
+  if (4 * pages("PRAGMA freelist_count") > pages("PRAGMA page_count")) database.run("VACUUM");
+} catch (const std::runtime_error&) {  // the disk has no room for the copy; the index is complete without it
+}
+
 }  // namespace
 
 void record_results(const Results& results, RunRow& run) {
@@ -185,8 +257,18 @@ bool matches(const RunFilter& filter, const RunRow& run) {
   const auto fits = [](const std::string& wanted, const std::string& is) { return wanted.empty() || wanted == is; };
   const bool verdict =
       filter.verdict == any_failure ? run.outcome == RunStatus::failed : fits(filter.verdict, run.verdict);
+  const auto mentions = [&](const RunFailure& failure) {
+    const std::string text =
+        fmt::format("{}\n{}\n{}\n{}", failure.fingerprint, failure.symptom, failure.summary, run.why);
+    return contains_in_any_case(text, filter.failure);
+  };
   return verdict && fits(filter.plan, run.plan) && fits(filter.build, run.build) &&
-         fits(filter.fingerprint, run.fingerprint);
+         (filter.failure.empty() || std::ranges::any_of(run.failures, mentions));
+}
+
+bool contains_in_any_case(std::string_view text, std::string_view part) {
+  const auto lower = [](unsigned char c) { return std::tolower(c); };
+  return !std::ranges::search(text, part, {}, lower, lower).empty();
 }
 
 CampaignIndex::CampaignIndex(const std::filesystem::path& store) : database_(file_in(store)) {
@@ -200,8 +282,10 @@ CampaignIndex::CampaignIndex(const std::filesystem::path& store) : database_(fil
                     database_.file(), found, newest_version));
   }
   for (std::int64_t at = found; at < newest_version; ++at) database_.run_all(migrations[at]);
+  if (constexpr int first_with_sums = 12; found < first_with_sums) sum_coverage(database_, 0);
   database_.run_all(fmt::format("PRAGMA user_version = {}", newest_version));
   transaction.commit();
+  release_free_pages(database_);
 }
 
 std::int64_t CampaignIndex::begin_campaign(const CampaignRow& campaign) {
@@ -223,7 +307,8 @@ void CampaignIndex::end_campaign(std::int64_t campaign, const std::string& ended
 
 std::vector<CampaignRow> CampaignIndex::nights(const std::string& name, int most) {
   return campaigns_of(database_.prepare(
-      std::string(campaign_columns) + "WHERE ? IN (name, '') ORDER BY started DESC, id DESC LIMIT ?", name, most));
+      std::string(campaign_columns) + "WHERE ? IN (name, '') AND NOT is_pruned ORDER BY started DESC, id DESC LIMIT ?",
+      name, most));
 }
 
 std::optional<CampaignRow> CampaignIndex::newest(const std::string& name) {
@@ -344,6 +429,7 @@ void CampaignIndex::add_run(std::int64_t campaign, const RunRow& run, const std:
       }
     }
   }
+  sum_coverage(database_, id);
   transaction.commit();
 }
 
@@ -351,7 +437,6 @@ void CampaignIndex::add_runs_of(const std::filesystem::path& store, const Campai
                                 const CampaignRow& campaign) {
   const AttachedDatabase other(database_, store / file_name, "other");
   Transaction transaction(database_);
-  const auto last_before = database_.prepare("SELECT ifnull(max(id), 0) FROM main.run").single<std::int64_t>();
   database_.run(
       "INSERT OR REPLACE INTO main.avoided SELECT ?, number, build, feature, reason FROM other.avoided "
       "WHERE campaign = ?",
@@ -369,11 +454,20 @@ void CampaignIndex::add_runs_of(const std::filesystem::path& store, const Campai
                             "AND number NOT IN (SELECT number FROM main.run WHERE campaign = ?) ORDER BY number",
                             same),
                 campaign.id, campaign.folder, from.folder, from.id, campaign.id);
+  // A resumed shard is added again, so its sums are kept apart and replace the earlier ones. Their origin is the number
+  // of the shard, or for old versions the negated number of the first run.
+  const auto origin =
+      from.shards.empty()
+          ? database_.prepare("SELECT -min(number) FROM other.run WHERE campaign = ?", from.id).single<std::int64_t>()
+          : static_cast<std::int64_t>(from.shards.front());
   database_.run(
-      "INSERT INTO main.coverage SELECT mine.id, kind, what, times, with_effect FROM main.run AS mine "
-      "JOIN other.run AS theirs ON theirs.campaign = ? AND theirs.number = mine.number "
-      "JOIN other.coverage AS covered ON covered.run = theirs.id WHERE mine.id > ?",
-      from.id, last_before);
+      "REPLACE INTO main.covered SELECT ?, kind, what, build, ?, sum(times), sum(with_effect) FROM other.covered "
+      "WHERE campaign = ? GROUP BY kind, what, build",
+      campaign.id, origin, from.id);
+  database_.run(
+      "REPLACE INTO main.part SELECT ?, name, build, outcome, proof, ?, fair, sum(runs), max(last_run), why, "
+      "unverified FROM other.part WHERE campaign = ? GROUP BY name, build, outcome, proof",
+      campaign.id, origin, from.id);
   database_.run(fmt::format("INSERT INTO main.behavior SELECT ?, kind, text, first_run FROM other.behavior "
                             "WHERE campaign = ? {}",
                             keep_first_run),
@@ -403,16 +497,61 @@ void CampaignIndex::record_shrunk(std::int64_t run, const std::string& file, con
   database_.run("UPDATE run SET shrunk = ?, shrunk_to = ? WHERE id = ?", file, shrunk_to, run);
 }
 
-std::vector<RunRow> CampaignIndex::runs(std::int64_t campaign) {
+std::vector<RunRow> CampaignIndex::runs(std::int64_t campaign, std::optional<RunStatus> outcome) {
+  // The plus keeps SQLite from reading all runs in order to avoid sorting.
+  const std::string rest =
+      outcome ? fmt::format("AND outcome = {} ORDER BY +", static_cast<int>(*outcome)) : "ORDER BY ";
   return runs_of(
-      database_.prepare(fmt::format("SELECT {} FROM run WHERE campaign = ? ORDER BY number", run_columns), campaign));
+      database_.prepare(fmt::format("SELECT {} FROM run WHERE campaign = ? {}number", run_columns, rest), campaign));
 }
 
-std::vector<RunRow> CampaignIndex::kept_runs(const std::string& campaign_name) {
-  return runs_of(database_.prepare(fmt::format("SELECT {} FROM run JOIN campaign ON campaign.id = run.campaign "
-                                               "WHERE name = ? AND kept > 0 ORDER BY run.started DESC, run.id DESC",
-                                               run_columns),
-                                   campaign_name));
+std::vector<BriefRun> CampaignIndex::brief_runs(std::int64_t campaign) {
+  return database_
+      .prepare("SELECT number, seed, outcome, plan, fingerprint, folder FROM run WHERE campaign = ? ORDER BY number",
+               campaign)
+      .rows(&BriefRun::number, &BriefRun::seed, &BriefRun::outcome, &BriefRun::plan, &BriefRun::fingerprint,
+            &BriefRun::folder);
+}
+
+KeptRuns CampaignIndex::kept_runs(const std::string& campaign_name, const std::string& oldest, std::uint64_t size) {
+  const std::string sql = fmt::format(
+      "SELECT {0} FROM run WHERE id IN ({1} = ?2 UNION ALL SELECT id FROM ({1} = ?3 ORDER BY started, id LIMIT ?4)) "
+      "ORDER BY started DESC, id DESC",
+      run_columns, "SELECT id FROM run WHERE campaign IN (SELECT id FROM campaign WHERE name = ?1) AND kept");
+  const auto total =
+      database_.prepare("SELECT sum(kept_bytes) FROM campaign WHERE name = ?", campaign_name).single<std::uint64_t>();
+  for (std::int64_t most = 8;; most *= 4) {
+    KeptRuns kept{runs_of(database_.prepare(sql, campaign_name, Kept::all, Kept::results, most)), total};
+    std::uint64_t complete_bytes = 0;
+    for (const RunRow& run : kept.runs) {
+      kept.other_bytes -= run.bytes;
+      if (run.kept == Kept::all) complete_bytes += run.bytes;
+    }
+    if (std::ranges::count(kept.runs, Kept::results, &RunRow::kept) < most) return {std::move(kept.runs)};
+    const RunRow& newest_reduced = *std::ranges::find(kept.runs, Kept::results, &RunRow::kept);
+    if (newest_reduced.started > oldest && kept.other_bytes + complete_bytes <= size) return kept;
+  }
+}
+
+void CampaignIndex::prune(const std::string& campaign_name) {
+  Transaction transaction(database_);
+  const std::vector<CampaignRow> all = nights(campaign_name, INT32_MAX);
+  for (std::size_t age = 1; age < all.size(); ++age) {
+    const std::int64_t id = all[age].id;
+    // The campaign that was added last may be running, even if the clock has been set back.
+    if (id == std::ranges::max_element(all, {}, &CampaignRow::id)->id ||
+        database_.prepare("SELECT 1 FROM run WHERE campaign = ? AND kept > 0", id).step())
+      continue;
+    database_.run("DELETE FROM run WHERE campaign = ? AND outcome = ?", id, RunStatus::passed);
+    database_.run("DELETE FROM behavior WHERE campaign = ?", id);
+    if (age < campaigns_in_trend) continue;
+    for (const char* table :
+         {"run", "tally", "covered", "part", "problem", "known", "avoided", "code_coverage", "git_build"})
+      database_.run(fmt::format("DELETE FROM {} WHERE campaign = ?", table), id);
+    database_.run("UPDATE campaign SET is_pruned = 1, definition = '' WHERE id = ?", id);
+  }
+  transaction.commit();
+  release_free_pages(database_);
 }
 
 std::vector<RunRow> CampaignIndex::find_runs(const RunFilter& filter, int most) {
@@ -431,31 +570,36 @@ std::vector<RunRow> CampaignIndex::find_runs(const RunFilter& filter, int most) 
   }
   demand("plan", filter.plan);
   demand("build", filter.build);
-  demand("fingerprint", filter.fingerprint);
   Statement rows = database_.prepare(sql + fmt::format(" ORDER BY run.id DESC LIMIT {}", most));
   for (std::size_t at = 0; at < values.size(); ++at) rows.bind(static_cast<int>(at) + 1, values[at]);
   return runs_of(std::move(rows));
 }
 
-std::vector<CampaignTally> CampaignIndex::tallies(int most) {
-  std::vector<CampaignTally> tallies;
-  for (const CampaignRow& campaign : nights("", most)) {
-    CampaignTally tally{.campaign = campaign,
-                        .has_problems = !problems(campaign.id).empty() || !untested(campaign.id, true).empty()};
-    Statement sums = database_.prepare(
-        "SELECT sum(outcome = 0), sum(outcome = 1), sum(outcome = 2), sum(outcome = 3) FROM run WHERE campaign = ?",
-        campaign.id);
-    sums.next(tally.passed, tally.failed, tally.silent, tally.harness_failures);
-    tallies.push_back(tally);
-  }
-  return tallies;
+std::vector<RunTally> CampaignIndex::tallies(std::int64_t campaign) {
+  return database_
+      .prepare(
+          "SELECT build, plan, workload, target, build_text, outcome, runs, ok_operations, load_s, longest_stall_s "
+          "FROM tally WHERE campaign = ? ORDER BY first_run",
+          campaign)
+      .rows(&RunTally::build, &RunTally::plan, &RunTally::workload, &RunTally::target, &RunTally::build_text,
+            &RunTally::outcome, &RunTally::runs, &RunTally::ok_operations, &RunTally::load_s,
+            &RunTally::longest_stall_s);
+}
+
+double CampaignIndex::median_first_verdict_s(std::int64_t campaign, const std::string& build) {
+  return database_
+      .prepare(
+          "WITH times AS (SELECT first_verdict_s AS s FROM run WHERE campaign = ? AND outcome > ? AND build = ? "
+          "AND s > 0) SELECT s FROM times ORDER BY s LIMIT 1 OFFSET (SELECT count(*) / 2 FROM times)",
+          campaign, RunStatus::passed, build)
+      .single<double>();
 }
 
 std::vector<CoverageRow> CampaignIndex::coverage(std::int64_t campaign, Covered what) {
   return database_
       .prepare(
-          "SELECT what, sum(times), sum(with_effect) FROM coverage JOIN run ON run.id = coverage.run "
-          "WHERE campaign = ? AND kind = ? GROUP BY what ORDER BY what",
+          "SELECT what, sum(times), sum(with_effect) FROM covered WHERE campaign = ? AND kind = ? "
+          "GROUP BY what ORDER BY what",
           campaign, what)
       .rows(&CoverageRow::what, &CoverageRow::times, &CoverageRow::with_effect);
 }
@@ -489,8 +633,8 @@ std::vector<BuildCoverage> CampaignIndex::code_coverage(std::int64_t campaign) {
 
 std::vector<SeenFailure> CampaignIndex::failures_seen(const std::string& campaign_name) {
   Statement rows = database_.prepare(
-      "SELECT fingerprint || ' ' || fingerprints, min(CASE WHEN name = ? THEN campaign END), max(run.started) "
-      "FROM run JOIN campaign ON campaign.id = run.campaign WHERE fingerprint != '' GROUP BY 1 ORDER BY 2 NULLS LAST",
+      "SELECT fingerprints, min(iif(name = ?, first_campaign, NULL)), max(last_seen) FROM seen "
+      "GROUP BY 1 ORDER BY 2 NULLS LAST",
       campaign_name);
   std::map<std::string, SeenFailure> seen;
   for (SeenFailure row; rows.next(row.fingerprint, row.first_campaign, row.last_seen);) {
@@ -505,25 +649,16 @@ std::vector<SeenFailure> CampaignIndex::failures_seen(const std::string& campaig
 }
 
 std::vector<UntestedPart> CampaignIndex::untested(std::int64_t campaign, bool failures_are_known) {
-  constexpr int fair_number = 3;
-  // The row of a fault begins with its kind. SQLite takes `why` from the row that has the maximum.
+  // A test command that has succeeded in any run is tested. SQLite takes `reason` from the row that has the maximum.
   return database_
       .prepare(
-          "WITH tried AS (SELECT id, plan, build, number, iif(what IS NULL, outcome, ?3) AS outcome, "
-          "ifnull(what, why) AS why, outcome < ?3 AS has_verdict, with_effect = 0 AS tested_nothing "
-          "FROM run LEFT JOIN coverage ON run = id AND kind = ?5 AND ?6 WHERE campaign = ?1), "
-          "succeeded AS (SELECT DISTINCT build, what FROM tried JOIN coverage ON run = id AND kind = ?8 AND times > 0) "
-          "SELECT part, build, sum(outcome = ?3), why, max(number) FROM ("
-          "SELECT 'of ' || plan AS part, build, number, outcome, why, ?4 AS fair FROM tried UNION "
-          "SELECT 'with ' || substr(what, 1, instr(what || ' ', ' ') - 1) || ' faults', build, number, outcome, why, "
-          "?4 "
-          "FROM tried JOIN coverage ON run = id AND kind = ?2 UNION "
-          "SELECT 'with ' || what, build, number, outcome, why, 1 FROM tried JOIN coverage ON run = id AND kind = ?7 "
-          "WHERE (build, what) NOT IN succeeded UNION "
-          "SELECT '', build, number, iif(tested_nothing, ?3, 0), why, 1 FROM tried WHERE has_verdict) "
-          "GROUP BY part, build HAVING sum(outcome < ?3) = 0 AND sum(outcome = ?3) >= fair",
-          campaign, Covered::faults, RunStatus::inconclusive, fair_number, Covered::unverified, failures_are_known,
-          Covered::undecided_commands, Covered::situations)
+          "SELECT name, build, sum(runs * (counts_as = ?2)) AS silent, reason, max(last_run) FROM ("
+          "SELECT *, iif(?3 AND proof < 2, unverified, why) AS reason, "
+          "iif(name = '', iif(?3 AND proof = 0, ?2, 0), iif(?3 AND proof < 2, ?2, outcome)) AS counts_as "
+          "FROM part WHERE campaign = ?1 AND NOT (fair = 1 AND (build, name) IN ("
+          "SELECT build, 'with ' || what FROM covered WHERE campaign = ?1 AND kind = ?4 AND times > 0))) "
+          "GROUP BY name, build HAVING sum(counts_as < ?2) = 0 AND silent >= fair",
+          campaign, RunStatus::inconclusive, failures_are_known, Covered::situations)
       .rows(&UntestedPart::name, &UntestedPart::build, &UntestedPart::runs, &UntestedPart::why);
 }
 

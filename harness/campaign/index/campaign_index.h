@@ -1,6 +1,8 @@
 // The index of a store: every campaign with its runs, in `campaigns.sqlite` in the store. Each function returns only
 // when its changes are on the disk, so a killed campaign loses no finished run. One thread; several processes may share
 // the file.
+//
+// Sums are updated as runs are added, so a report reads only the rows of runs that did not pass.
 
 #pragma once
 
@@ -9,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/campaign/coverage/code_coverage.h"
@@ -84,24 +87,41 @@ struct RunRow {
 // Copies the figures of a run into its row of the index.
 void record_results(const Results& results, RunRow& run);
 
+// The part of a RunRow that is small enough to load for all runs of a campaign.
+struct BriefRun {
+  std::uint64_t number = 0, seed = 0;
+  RunStatus outcome = RunStatus::inconclusive;
+  std::string plan{}, fingerprint{}, folder{};
+};
+
+// The sums over the runs of a campaign that agree in the first six members.
+struct RunTally {
+  std::string build{}, plan{}, workload{}, target{}, build_text{};
+  RunStatus outcome = RunStatus::inconclusive;
+  std::uint64_t runs = 0, ok_operations = 0;
+  double load_s = 0, longest_stall_s = 0;
+};
+
+struct KeptRuns {
+  std::vector<RunRow> runs{};     // the newest first
+  std::uint64_t other_bytes = 0;  // the size of the directories of all runs that are not listed
+};
+
 // Selects runs by all its members that are neither empty nor 0.
 struct RunFilter {
   std::int64_t campaign = 0;
   std::string verdict{};  // or "failed": every verdict that counts as a failure
-  std::string plan{}, build{}, fingerprint{};
+  std::string plan{}, build{};
+  std::string failure{};  // a substring of `why`, or of any failure's fingerprint, symptom or summary, in any case
 
   bool operator==(const RunFilter&) const = default;
 };
 
 bool matches(const RunFilter& filter, const RunRow& run);  // pure; ignores `campaign`
+bool contains_in_any_case(std::string_view text, std::string_view part);
 
-// A campaign with the numbers of its runs.
-struct CampaignTally {
-  CampaignRow campaign{};
-  std::uint64_t passed = 0, failed = 0, silent = 0;
-  std::uint64_t harness_failures = 0;
-  bool has_problems = false;  // the index has recorded a problem, or a part is untested
-};
+// A report compares its campaign with so many of the same name.
+inline constexpr int campaigns_in_trend = 14;
 
 // These numbers are stored in the index, and must not change.
 enum class Covered : std::uint8_t {
@@ -214,11 +234,19 @@ class CampaignIndex {
   void record_replays(std::int64_t run, const Rate& rate);
   void record_cause(std::int64_t run, const RunCause& cause);
   void record_shrunk(std::int64_t run, const std::string& file, const std::string& shrunk_to);
-  std::vector<RunRow> runs(std::int64_t campaign);
-  // The runs of all its nights that still have a folder.
-  std::vector<RunRow> kept_runs(const std::string& campaign_name);
-  std::vector<RunRow> find_runs(const RunFilter& filter, int most);  // the run that ended last comes first
-  std::vector<CampaignTally> tallies(int most);                      // of the newest campaigns, the newest first
+  // Both are ordered by number.
+  std::vector<RunRow> runs(std::int64_t campaign, std::optional<RunStatus> outcome = {});
+  std::vector<BriefRun> brief_runs(std::int64_t campaign);
+  // Of the campaigns with this name, the runs that retention may change: all complete ones, and enough of the oldest
+  // others to cover those that began until `oldest`, and those that exceed `size`.
+  KeptRuns kept_runs(const std::string& campaign_name, const std::string& oldest, std::uint64_t size);
+  // Prunes the earlier campaigns with this name that have no run directory left. Those in the trend lose their passed
+  // runs and behaviors. Older ones disappear, except from failures_seen() and first_started().
+  void prune(const std::string& campaign_name);
+  // The run that ended last comes first. Ignores `filter.failure`.
+  std::vector<RunRow> find_runs(const RunFilter& filter, int most);
+  std::vector<RunTally> tallies(std::int64_t campaign);                            // ordered by their first runs
+  double median_first_verdict_s(std::int64_t campaign, const std::string& build);  // 0: no run has that time
 
   std::vector<UntestedPart> untested(std::int64_t campaign, bool failures_are_known);
   std::vector<CoverageRow> coverage(std::int64_t campaign, Covered what);

@@ -1,8 +1,12 @@
 #include "harness/campaign/index/campaign_index.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <random>
+
+#include "harness/campaign/index/retention.h"
 #include "harness/campaign/summary/campaign_summary.h"
 #include "harness/campaign/summary/summary_reports.h"
 #include "harness/record/testing/temporary_directory.h"
@@ -36,6 +40,17 @@ class CampaignIndexTest : public testing::Test {
     return index.begin_campaign({.name = "night", .started = started, .seed = ~std::uint64_t{0}, .folder = "f"});
   }
 
+  // Makes the file one of version 11, as 0.4.0 wrote it, and then executes `sql`. Its runs have no coverage.
+  void downgrade(const std::string& sql) {
+    Database(folder_.path() / "campaigns.sqlite")
+        .run_all(
+            "DROP TRIGGER run_added; DROP TRIGGER run_reduced; DROP TABLE tally; DROP TABLE seen; DROP TABLE covered; "
+            "DROP TABLE part; DROP INDEX run_by_outcome; DROP INDEX run_by_age; "
+            "ALTER TABLE campaign DROP COLUMN kept_bytes; ALTER TABLE campaign DROP COLUMN is_pruned; "
+            "CREATE INDEX run_by_fingerprint ON run (fingerprint); PRAGMA user_version = 11; " +
+            sql);
+  }
+
   const TemporaryDirectory folder_;
 };
 
@@ -67,16 +82,16 @@ TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
     CampaignIndex index(folder_.path());
     index.add_run(begin(index, "2026-12-18T05:00:00Z"), run(1, RunStatus::passed), results);
   }
-  Database(folder_.path() / "campaigns.sqlite")
-      .run_all(
-          "ALTER TABLE run DROP COLUMN shrunk_to; ALTER TABLE coverage RENAME COLUMN kind TO is_fault; "
-          "ALTER TABLE campaign DROP COLUMN shards; ALTER TABLE campaign DROP COLUMN shard_count; "
-          "ALTER TABLE campaign DROP COLUMN definition; DROP TABLE problem; DROP TABLE known; DROP TABLE git_build; "
-          "ALTER TABLE run DROP COLUMN symptom; ALTER TABLE run DROP COLUMN faults; ALTER TABLE run DROP COLUMN guess; "
-          "ALTER TABLE run DROP COLUMN was_tested; ALTER TABLE run DROP COLUMN needs; "
-          "ALTER TABLE run DROP COLUMN needed_faults; ALTER TABLE run DROP COLUMN repeatability; "
-          "ALTER TABLE run DROP COLUMN failures; ALTER TABLE run DROP COLUMN fingerprints; "
-          "DROP TABLE avoided; DROP TABLE behavior; DROP TABLE code_coverage; PRAGMA user_version = 1");
+  downgrade(
+      "INSERT INTO coverage VALUES (1, 1, 'kill one', 3, 2); "
+      "ALTER TABLE run DROP COLUMN shrunk_to; ALTER TABLE coverage RENAME COLUMN kind TO is_fault; "
+      "ALTER TABLE campaign DROP COLUMN shards; ALTER TABLE campaign DROP COLUMN shard_count; "
+      "ALTER TABLE campaign DROP COLUMN definition; DROP TABLE problem; DROP TABLE known; DROP TABLE git_build; "
+      "ALTER TABLE run DROP COLUMN symptom; ALTER TABLE run DROP COLUMN faults; ALTER TABLE run DROP COLUMN guess; "
+      "ALTER TABLE run DROP COLUMN was_tested; ALTER TABLE run DROP COLUMN needs; "
+      "ALTER TABLE run DROP COLUMN needed_faults; ALTER TABLE run DROP COLUMN repeatability; "
+      "ALTER TABLE run DROP COLUMN failures; ALTER TABLE run DROP COLUMN fingerprints; "
+      "DROP TABLE avoided; DROP TABLE behavior; DROP TABLE code_coverage; PRAGMA user_version = 1");
   CampaignIndex index(folder_.path());
   EXPECT_EQ(index.runs(1).at(0).plan, "swarm");
   EXPECT_EQ(index.coverage(1, Covered::faults).at(0).times, 3U);
@@ -90,13 +105,110 @@ TEST_F(CampaignIndexTest, OfAnEarlierVersionCallsTheScenariosDrawnAndVariedRando
     CampaignIndex index(folder_.path());
     index.add_run(begin(index, "2026-12-18T05:00:00Z"), run(1, RunStatus::passed), {});
   }
-  Database(folder_.path() / "campaigns.sqlite")
-      .run_all(
-          "UPDATE run SET plan = 'varied'; UPDATE campaign SET definition = 'builds 1; seeds []; drawn 1 0'; "
-          "ALTER TABLE run ADD COLUMN former_fingerprints TEXT; PRAGMA user_version = 9");
+  downgrade(
+      "UPDATE run SET plan = 'varied'; UPDATE campaign SET definition = 'builds 1; seeds []; drawn 1 0'; "
+      "ALTER TABLE run ADD COLUMN former_fingerprints TEXT; PRAGMA user_version = 9");
   CampaignIndex index(folder_.path());
   EXPECT_EQ(index.runs(1).at(0).plan, "random");
   EXPECT_EQ(index.campaign(1)->definition, "builds 1; seeds []; random 1 0");
+}
+
+TEST_F(CampaignIndexTest, WithCoverageForEachRunGivesTheSameReportAfterTheUpgrade) {
+  const auto report = [&] {
+    CampaignIndex index(folder_.path());
+    return to_json(summarize_campaign(index, index.campaign(2).value(), {}, "2026-12-18"));
+  };
+  {
+    CampaignIndex index(folder_.path());
+    index.add_run(begin(index, "2026-12-17T05:00:00Z"), run(1, RunStatus::failed, "old/again"), {});
+    const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
+    Results results;
+    results.faults["kill one"] = results.faults["kill all"] = {.injected = 3, .with_effect = 2};
+    for (const std::uint64_t number : {5U, 1U, 3U}) index.add_run(id, run(number, RunStatus::inconclusive), results);
+    index.add_run(id, run(7, RunStatus::failed, "old/again"), {});
+    index.add_run(id, run(9, RunStatus::passed), {});
+  }
+  const std::string before = report();
+  EXPECT_TRUE(contains(before, "none of the 3 runs with kill faults") && contains(before, R"("seen_before":true)"));
+  downgrade(
+      "INSERT INTO coverage SELECT id, 1, column1, 3, 2 FROM run, (VALUES ('kill one'), ('kill all')) WHERE outcome = "
+      "2");
+  EXPECT_EQ(report(), before);
+  EXPECT_EQ(Database(folder_.path() / "campaigns.sqlite").prepare("SELECT count(*) FROM coverage").single<int>(), 0);
+}
+
+TEST_F(CampaignIndexTest, CountsTheCoverageOfAShardOnceIfItIsAddedAgain) {
+  Results results;
+  results.faults["kill"] = {.injected = 1};
+  CampaignIndex index(folder_.path());
+  const CampaignRow whole = index.campaign(begin(index, "2026-12-18T05:00:00Z")).value();
+  for (const std::uint64_t k : {1U, 2U}) {
+    CampaignIndex shard(folder_.path() / std::to_string(k));
+    const CampaignRow part = shard.campaign(shard.begin_campaign({.shards = {k}, .shard_count = 2})).value();
+    for (const std::uint64_t number : {k + 2, k}) {
+      shard.add_run(part.id, run(2 * number, RunStatus::inconclusive), results);
+      index.add_runs_of(shard.store(), part, whole);
+    }
+  }
+  EXPECT_EQ(index.coverage(whole.id, Covered::faults).at(0).times, 4U);
+  EXPECT_EQ(index.untested(whole.id, true).at(0).runs, 4U);
+  EXPECT_EQ(count_campaign(index, whole).silent, 4);
+}
+
+TEST_F(CampaignIndexTest, RetentionDecidesFromAFewRunsAsFromAll) {
+  CampaignIndex index(folder_.path());
+  const std::int64_t ids[] = {begin(index, "1"), begin(index, "2")};
+  std::mt19937 random(1);
+  for (std::uint64_t number = 1; number <= 100; ++number) {
+    const bool fails = random() % 5 == 0;
+    RunRow row =
+        fails ? run(number, RunStatus::failed, number % 2 == 0 ? "a/x" : "b/x") : run(number, RunStatus::passed);
+    row.started = std::to_string(100 + random() % 60);
+    row.kept = fails ? Kept::all : Kept::results;
+    row.bytes = (random() % (fails ? 600 : 100)) << 20;
+    index.add_run(ids[random() % 2], row, {});
+  }
+  index.keep(1, Kept::nothing, 0);
+  index.keep(2, Kept::results, 5);
+  const auto changes = [](const KeptRuns& kept, std::uint64_t size, const std::string& oldest) {
+    std::map<std::int64_t, Kept> all;
+    for (const auto& change : retention_changes(kept.runs, {.size = size - kept.other_bytes}, oldest))
+      all[change.run->id] = change.kept;
+    return all;
+  };
+  const KeptRuns all = index.kept_runs("night", "999", 0);
+  ASSERT_EQ(all.runs.size(), 99U);
+  for (const char* oldest : {"", "103", "130"}) {
+    for (std::uint64_t size = 0; size < std::uint64_t{14} << 30; size += 100 << 20)
+      EXPECT_EQ(changes(index.kept_runs("night", oldest, size), size, oldest), changes(all, size, oldest)) << size;
+  }
+  EXPECT_EQ(std::ranges::count(index.kept_runs("night", "", UINT64_MAX).runs, Kept::results, &RunRow::kept), 8);
+}
+
+TEST_F(CampaignIndexTest, PruningKeepsTheTrendTheHistoryOfFailuresAndTheCampaignToResume) {
+  CampaignIndex index(folder_.path());
+  for (int day = 10; day <= 26; ++day) {
+    const std::int64_t id = begin(index, fmt::format("2026-{}-{}T05:00:00Z", day == 10 ? 10 : 12, day));
+    const char* fingerprint = day == 10 || day == 26 ? "old/again" : day == 11 ? "known/lately" : "other/one";
+    index.add_run(id, run(1, RunStatus::passed), {}, {{.text = "elected"}});
+    RunRow failed = run(2, RunStatus::failed, fingerprint);
+    failed.first_verdict_s = day;
+    index.add_run(id, failed, {});
+    if (day != 12) index.keep_no_folder_of(id);
+  }
+  const auto summary = [&] {
+    return summarize_campaign(index, index.newest("night").value(), {{.failure = "known/lately"}, {.failure = "never"}},
+                              "2026-12-26");
+  };
+  const std::string before = to_json(summary());
+  index.prune("night");
+  EXPECT_EQ(to_json(summary()), before);
+  EXPECT_TRUE(summary().failures.at(0).seen_before);
+  EXPECT_FALSE(summary().unused_known.at(0).is_long_unused);
+  EXPECT_TRUE(summary().unused_known.at(1).is_long_unused);
+  EXPECT_EQ(index.nights("night", 99).size(), 15U) << "the trend, and one that still has its directories";
+  const std::pair<int, std::size_t> runs_left[] = {{1, 0}, {3, 2}, {4, 1}, {17, 2}};
+  for (const auto& [id, runs] : runs_left) EXPECT_EQ(index.runs(id).size(), runs) << id;
 }
 
 TEST_F(CampaignIndexTest, CountsTheRunsThatReachedEachObservableCoveragePoint) {

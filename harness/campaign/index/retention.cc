@@ -8,13 +8,18 @@
 namespace ordeal::harness {
 namespace {
 
-// Failures whose folders are complete, by their fingerprints and symptom, the newest first.
+// Runs with the same key show the same failure, so only a few of them stay complete.
+std::string retention_key(const RunRow& run) {
+  std::string key = run.fingerprint + run.symptom;
+  for (const RunFailure& failure : run.failures) key += failure.fingerprint;
+  return key;
+}
+
+// Failures whose folders are complete, by their keys, the newest first.
 std::map<std::string, std::vector<const RunRow*>> whole_failures(const std::vector<RunRow>& runs) {
   std::map<std::string, std::vector<const RunRow*>> groups;
   for (const RunRow& run : runs) {
-    std::string key = run.fingerprint + run.symptom;
-    for (const RunFailure& failure : run.failures) key += failure.fingerprint;
-    if (run.kept == Kept::all) groups[key].push_back(&run);
+    if (run.kept == Kept::all) groups[retention_key(run)].push_back(&run);
   }
   return groups;
 }

@@ -21,8 +21,8 @@ struct RetentionChange {
   Kept kept;  // less than before
 };
 
-// `runs`: all that have a folder, the newest first. Runs that began in or before the second `oldest` ("2026-11-20T...")
-// must be removed.
+// `runs` share `rules.size`, and have the newest first. Runs that began in or before the second `oldest`
+// ("2026-11-20T...") must be removed.
 std::vector<RetentionChange> retention_changes(const std::vector<RunRow>& runs, const KeepRules& rules,
                                                const std::string& oldest);
 

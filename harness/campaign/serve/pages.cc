@@ -9,6 +9,8 @@
 #include <set>
 #include <span>
 
+#include "harness/campaign/numbered_run.h"
+#include "harness/campaign/summary/search_depth.h"
 #include "harness/campaign/summary/summary_reports.h"
 #include "harness/report/table.h"
 #include "harness/text/quantities.h"
@@ -18,8 +20,8 @@
 namespace ordeal::harness {
 namespace {
 
-std::string site_page(const std::string& title, const char* name, const TemplateFields& fields, bool refresh = false) {
-  return html_page(title, render("serve.html#navigation", {}) + render(name, fields), {.refresh_s = refresh ? 2 : 0});
+std::string site_page(const std::string& title, const char* name, const TemplateFields& fields, PageOptions how = {}) {
+  return html_page(title, render("serve.html#navigation", {}) + render(name, fields), how);
 }
 
 // "2026-12-24T09:06:13Z" becomes "2026-12-24 09:06:13", which the page marks as UTC.
@@ -37,14 +39,18 @@ std::string runs_url(const RunFilter& filter, int page = 1) {
   address.query = {{"verdict", filter.verdict},
                    {"plan", filter.plan},
                    {"build", filter.build},
-                   {"fingerprint", filter.fingerprint},
+                   {"failure", filter.failure},
                    {"campaign", filter.campaign == 0 ? "" : std::to_string(filter.campaign)},
                    {"page", page <= 1 ? "" : std::to_string(page)}};
   return to_string(address);
 }
 
-std::string similar_runs_url(const RunRow& run) {
-  return run.fingerprint.empty() ? "" : runs_url({.fingerprint = run.fingerprint});
+std::string similar_runs_url(const std::string& fingerprint) {
+  return fingerprint.empty() ? "" : runs_url({.failure = fingerprint});
+}
+
+const std::string& id_of(const FailureGroup& bug) {
+  return bug.name;
 }
 
 Markup report_or_log(const RunRow& run) {
@@ -65,48 +71,109 @@ const char* failure_status(const RunRow& run, const CampaignFailures& failures) 
   return "";
 }
 
+// A build that --binary specifies is named by its path, of which the end matters.
+std::string build_name(const std::string& name) {
+  return name.starts_with('/') ? name.substr(name.rfind('/') + 1) : name;
+}
+
+Markup failure_line(const std::string& fingerprint, const std::string& why, const char* status = "") {
+  return render("serve.html#failure", {{"status", status},
+                                       {"fingerprint", fingerprint},
+                                       {"similar", similar_runs_url(fingerprint)},
+                                       {"why", elided(why, 300)}});
+}
+
 Markup run_table(const std::vector<RunRow>& runs, const CampaignFailures& failures) {
   constexpr std::array coloured{"valid", "invalid", "unavailable", "unknown", "not-exercised"};
   ReportTable table{.style = "list"};
-  table.columns = {{"verdict"}, {"plan"}, {"build", "soft"}, {"started (UTC)", "when"}, {"what failed", "why"}, {""}};
+  table.columns = {{"verdict"}, {"run"}, {"plan"}, {"build", "soft"}, {"started (UTC)", "when"}, {"what failed", "why"},
+                   {""}};
   for (const RunRow& run : runs) {
     const std::string style = std::ranges::count(coloured, run.verdict) > 0 ? run.verdict : "harness";
     const std::string& plan = run.plan.empty() ? run.folder : run.plan;
-    const TemplateFields failure{{"status", failure_status(run, failures)},
-                                 {"fingerprint", run.fingerprint},
-                                 {"similar", similar_runs_url(run)},
-                                 {"why", elided(run.why, 300)}};
+    Markup failed = run.why.empty() && run.fingerprint.empty()
+                        ? Markup()
+                        : failure_line(run.fingerprint, run.why, failure_status(run, failures));
+    for (std::size_t at = 1; at < run.failures.size(); ++at)
+      failed += failure_line(run.failures[at].fingerprint, run.failures[at].summary);
     table.add({render("page.html#badge", {{"style", style}, {"text", run.verdict}}),
-               run.kept == Kept::nothing ? plan : store_link(run.folder + "/", plan), run.build, moment(run.started),
-               render("serve.html#failure", failure), report_or_log(run)});
+               run.number == 0 ? "" : run_label(run.number),
+               run.kept == Kept::nothing ? plan : store_link(run.folder + "/", plan), build_name(run.build),
+               moment(run.started), failed, report_or_log(run)});
   }
   return table.html();
 }
 
-Markup campaign_table(const std::vector<CampaignTally>& campaigns, const CampaignFailures& failures) {
+// Lists a bug once, as the newest campaign has seen it. The order within a campaign is that of its page.
+Markup bug_list(const std::vector<CampaignSummary>& campaigns, const CampaignFailures& failures) {
+  std::set<std::string> ids, known_fingerprints;
+  TemplateList bugs, known;
+  std::size_t recurring = 0;
+  for (const CampaignSummary& night : campaigns) {
+    const CampaignRow& campaign = night.campaign;
+    for (const FailureGroup& bug : groups_in(campaign.folder, failures)) {
+      if (known_fingerprints.contains(bug.fingerprint) || !ids.insert(id_of(bug)).second) continue;
+      if (bug.is_known) known_fingerprints.insert(bug.fingerprint);
+      if (!bug.is_known && bug.seen_before) ++recurring;
+      const RunRow& run = bug.runs.front();
+      const std::string url = fmt::format("/store/{}/#bug-{}", url_path(campaign.folder), url_segment(id_of(bug)));
+      (bug.is_known ? known : bugs)
+          .push_back({{"style", bug.is_known ? "unknown" : "invalid"},
+                      {"status", status_of(bug)},
+                      {"link", hyperlink(url, elided(title_of(bug), 200))},
+                      {"is_first", !bug.is_known && bugs.empty()},
+                      {"why", elided(run.why, 130)},
+                      {"runs", counted(bug.run_count(), "run")},
+                      {"build", build_name(run.build)},
+                      {"campaign", campaign.name + ", " + moment(campaign.started)},
+                      {"report", report_or_log(run)}});
+    }
+  }
+  const std::string counts =
+      fmt::format("{} new, {} recurring, {} known", bugs.size() - recurring, recurring, known.size());
+  bugs.insert(bugs.end(), known.begin(), known.end());
+  return render("serve.html#bugs",
+                {{"total", bugs.empty() ? "No bug" : counted(bugs.size(), bugs.size() == 1 ? "bug" : "different bug")},
+                 {"campaigns", campaigns.size() == 1 ? "campaign" : counted(campaigns.size(), "campaign")},
+                 {"counts", bugs.empty() ? "" : counts},
+                 {"bugs", bugs}});
+}
+
+Markup campaign_table(const std::vector<CampaignSummary>& campaigns, const CampaignFailures& failures) {
   ReportTable table{.style = "list"};
-  table.columns = {{"campaign"},         {"started (UTC)", "when"},  {"", "soft"},        {"runs", "number"},
-                   {"failed", "number"}, {"new failures", "number"}, {"known", "number"}, {"", "wide"}};
-  for (const CampaignTally& tally : campaigns) {
-    const CampaignRow& campaign = tally.campaign;
-    const auto count = [&](std::uint64_t runs, const char* verdict) {
-      return runs == 0 ? "0" : hyperlink(runs_url({.campaign = campaign.id, .verdict = verdict}), grouped(runs));
+  table.columns = {{"campaign"},       {"build", "soft"},    {"started (UTC)", "when"},  {"", "soft"},
+                   {"runs", "number"}, {"failed", "number"}, {"new failures", "number"}, {"known", "number"},
+                   {"", "wide"}};
+  for (const CampaignSummary& night : campaigns) {
+    const CampaignRow& campaign = night.campaign;
+    const auto count = [&](int runs, const char* verdict) {
+      return runs == 0 ? "0"
+                       : hyperlink(runs_url({.campaign = campaign.id, .verdict = verdict}),
+                                   grouped(static_cast<std::uint64_t>(runs)));
     };
-    const char* note = tally.harness_failures > 0 ? "harness failure"
-                       : campaign.ended.empty()   ? "not finished"
-                       : tally.has_problems       ? "incomplete"
-                                                  : "";
-    const TemplateFields outcomes{{"failed", tally.failed},
-                                  {"harness_failures", tally.harness_failures},
-                                  {"passed", tally.passed},
-                                  {"inconclusive", tally.silent}};
+    const auto harness_failures = static_cast<int>(night.harness_failures.size());
     const std::span<const FailureGroup> groups = groups_in(campaign.folder, failures);
     const auto known = static_cast<std::size_t>(std::ranges::count(groups, true, &FailureGroup::is_known));
-    table.add(
-        {store_link(campaign.folder + "/", campaign.name), moment(campaign.started), note,
-         count(tally.passed + tally.failed + tally.silent + tally.harness_failures, ""), count(tally.failed, "failed"),
-         grouped(groups.size() - known), grouped(known), render("serve.html#outcomes", outcomes)},
-        groups.size() > known ? "bad" : "");
+    const bool is_short = groups.size() == known && needs_more_time(night);
+    const std::string note = harness_failures > 0                                          ? "harness failure"
+                             : campaign.ended.empty()                                      ? "not finished"
+                             : !night.recorded_problems.empty() || !night.untested.empty() ? "incomplete"
+                             : is_short                                                    ? "too short to mean much"
+                                                                                           : "";
+    const TemplateFields outcomes{{"failed", night.failed},
+                                  {"harness_failures", harness_failures},
+                                  {"passed", night.passed},
+                                  {"passed_style", note.empty() ? "valid" : "weak-pass"},
+                                  {"inconclusive", night.silent}};
+    TemplateList builds;
+    for (const TestedBuild& build : night.builds)
+      builds.push_back(
+          {{"target", build.target}, {"name", build_name(build.name)}, {"identity", elided(build.identity, 36)}});
+    table.add({store_link(campaign.folder + "/", campaign.name), render("serve.html#builds", {{"builds", builds}}),
+               moment(campaign.started), note, count(night.passed + night.failed + night.silent + harness_failures, ""),
+               count(night.failed, "failed"), grouped(groups.size() - known), grouped(known),
+               render("serve.html#outcomes", outcomes)},
+              groups.size() > known ? "bad" : "");
   }
   return campaigns.empty() ? render("serve.html#no_campaigns", {}) : table.html();
 }
@@ -144,15 +211,20 @@ TemplateFields run_banner(const RunRow& run) {
           {"target", run.target},
           {"seed", run.seed},
           {"started", moment(run.started)},
-          {"similar", similar_runs_url(run)}};
+          {"similar", similar_runs_url(run.fingerprint)}};
 }
 
 }  // namespace
 
-std::string overview_page(const std::vector<ActiveRun>& playing, const std::vector<CampaignTally>& campaigns,
+std::string title_of(const FailureGroup& bug) {
+  return bug.name;
+}
+
+std::string overview_page(const std::vector<ActiveRun>& playing, const std::vector<CampaignSummary>& campaigns,
                           const std::vector<RunRow>& runs, const CampaignFailures& failures) {
   return site_page("runs", "serve.html#overview",
                    {{"active", playing.empty() ? "" : counted(playing.size(), "run")},
+                    {"bugs", campaigns.empty() ? Markup() : bug_list(campaigns, failures)},
                     {"campaigns", campaign_table(campaigns, failures)},
                     {"runs", run_table(runs, failures)}});
 }
@@ -167,7 +239,7 @@ std::string runs_page(const RunPage& page) {
   }
   const TemplateList inputs{filter_input("plan", filter.plan, page, &RunRow::plan),
                             filter_input("build", filter.build, page, &RunRow::build),
-                            filter_input("fingerprint", filter.fingerprint, page, &RunRow::fingerprint)};
+                            filter_input("failure", filter.failure, page, &RunRow::fingerprint)};
   const std::optional<CampaignRow>& campaign = page.campaign;
   const TemplateFields fields{
       {"verdicts", verdicts},
@@ -178,11 +250,12 @@ std::string runs_page(const RunPage& page) {
       {"unread", page.unread == 0 ? "" : counted(page.unread, "run")},
       {"runs", run_table(page.runs, page.failures)},
       {"pagination", pagination(page.number, page.has_more, [&](int number) { return runs_url(filter, number); })},
-      {"filtered", filter != RunFilter{}}};
-  return site_page("runs", "serve.html#runs", fields, /*refresh=*/page.unread > 0);
+      {"filtered", filter != RunFilter{}},
+      {"script", Markup::asset("filter.js")}};
+  return site_page("runs", "serve.html#runs", fields, {.script = "filter.js", .refresh_s = page.unread > 0 ? 2 : 0});
 }
 
-std::string campaigns_page(const std::vector<CampaignTally>& campaigns, int number, bool has_more,
+std::string campaigns_page(const std::vector<CampaignSummary>& campaigns, int number, bool has_more,
                            const CampaignFailures& failures) {
   const auto url = [](int page) { return fmt::format("/campaigns?page={}", page); };
   return site_page(
@@ -206,7 +279,7 @@ std::string active_runs_page(const std::vector<ActiveRun>& playing) {
                     {"silent_s", run.silent_s > 2 ? run.silent_s : Markup()},
                     {"log", elided(run.last_lines, 4000)}});
   }
-  return site_page("in progress", "serve.html#in_progress", {{"runs", runs}}, /*refresh=*/true);
+  return site_page("in progress", "serve.html#in_progress", {{"runs", runs}}, {.refresh_s = 2});
 }
 
 std::string folder_page(const DirectoryPage& page) {

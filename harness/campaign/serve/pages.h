@@ -1,6 +1,6 @@
 // The pages of the server as HTML, made from what site.h has looked up. All texts are escaped, since the names of plans
-// and builds, and what targets print, may be anything. The pages have no scripts: filters are forms, and the page of
-// what runs now reloads itself. Pure; any thread.
+// and builds, and what targets print, may be anything. The pages work without scripts: filters are forms, and the page
+// of what runs now reloads itself. Pure; any thread.
 
 #pragma once
 
@@ -22,6 +22,8 @@ inline constexpr int rows_a_page = 50;
 // The failures of the campaigns that a page mentions, by the directory of the campaign.
 using CampaignFailures = std::map<std::string, std::vector<FailureGroup>>;
 
+std::string title_of(const FailureGroup& bug);
+
 struct RunPage {
   RunFilter filter{};
   std::optional<CampaignRow> campaign{};  // the one that the filter names
@@ -42,11 +44,12 @@ struct DirectoryPage {
   std::optional<RunRow> run{};                                           // only of a run that was judged
 };
 
-std::string overview_page(const std::vector<ActiveRun>& playing, const std::vector<CampaignTally>& campaigns,
+// `campaigns` come from count_campaign(), the newest first.
+std::string overview_page(const std::vector<ActiveRun>& playing, const std::vector<CampaignSummary>& campaigns,
                           const std::vector<RunRow>& runs, const CampaignFailures& failures = {});
 std::string runs_page(const RunPage& page);
 // `number`: of the page, from 1.
-std::string campaigns_page(const std::vector<CampaignTally>& campaigns, int number = 1, bool has_more = false,
+std::string campaigns_page(const std::vector<CampaignSummary>& campaigns, int number = 1, bool has_more = false,
                            const CampaignFailures& failures = {});
 std::string campaign_page(const CampaignSummary& night);
 std::string active_runs_page(const std::vector<ActiveRun>& playing);

@@ -24,13 +24,14 @@ RunRow run(const std::string& started) {
 TEST(Pages, ShowTextsOfTargetsAsText) {
   const RunRow one = run("2026-12-24T09:00:00Z");
   const StoreEntry entry{.name = hostile, .is_folder = false, .size = 1};
-  const CampaignTally campaign{.campaign = {.id = 1, .name = hostile, .folder = hostile}, .failed = 1};
+  const CampaignSummary campaign{
+      .campaign = {.id = 1, .name = hostile, .folder = hostile}, .failed = 1, .builds = {{hostile, hostile, hostile}}};
   const ActiveRun playing{.folder = hostile, .last_lines = hostile};
-  const RunFilter filter{.campaign = 1, .verdict = hostile, .plan = hostile, .build = hostile, .fingerprint = hostile};
+  const RunFilter filter{.campaign = 1, .verdict = hostile, .plan = hostile, .build = hostile, .failure = hostile};
   CampaignSummary night{.campaign = campaign.campaign};
-  night.failures.push_back({.fingerprint = hostile, .runs = {one}});
+  night.failures.push_back({.fingerprint = hostile, .runs = {one}, .name = hostile});
   for (const std::string& page :
-       {overview_page({playing}, {campaign}, {one}),
+       {overview_page({playing}, {campaign}, {one}, {{hostile, night.failures}}),
         runs_page({.filter = filter,
                    .campaign = campaign.campaign,
                    .number = 2,
@@ -40,7 +41,9 @@ TEST(Pages, ShowTextsOfTargetsAsText) {
         campaigns_page({campaign}), campaign_page(night), active_runs_page({playing}),
         folder_page({.folder = hostile, .entries = {entry}, .nodes = {{hostile, {entry}}}, .run = one}),
         folder_page({.folder = hostile, .is_run = true}), refusal_page(hostile, hostile)}) {
-    EXPECT_FALSE(contains(page, "<script"));
+    const std::size_t own = page.find("<script>" + Markup::asset("filter.js").str() + "</script>");
+    EXPECT_EQ(page.find("<script"), own);
+    EXPECT_EQ(page.rfind("<script"), own);
     EXPECT_FALSE(contains(page, "\"'&"));
     EXPECT_TRUE(contains(page, "&lt;script&gt;"));
   }
@@ -50,6 +53,31 @@ TEST(Pages, OfRunsLinkTheirNeighboursWithTheSameFilter) {
   const std::string page = runs_page({.filter = {.campaign = 7, .verdict = "failed"}, .number = 2, .has_more = true});
   EXPECT_TRUE(contains(page, "href=\"/runs?campaign=7&amp;verdict=failed\">newer")) << page;
   EXPECT_TRUE(contains(page, "href=\"/runs?campaign=7&amp;page=3&amp;verdict=failed\">older"));
+}
+
+TEST(FrontPage, ListsEachBugOnceAndNamesTheOneToOpenFirst) {
+  const auto bug = [](const char* name, const char* fingerprint, bool is_known, bool seen_before) {
+    return FailureGroup{
+        .fingerprint = fingerprint, .runs = {run("1")}, .is_known = is_known, .seen_before = seen_before, .name = name};
+  };
+  const std::string page = overview_page(
+      {}, {{.campaign = {.folder = "today"}}, {.campaign = {.folder = "yesterday"}}}, {},
+      {{"today", {bug("a", "a/x", false, true), bug("k/x", "k/x", true, true)}},
+       {"yesterday", {bug("a", "a/y", false, false), bug("k", "k/x", false, false), bug("b", "b/x", false, false)}}});
+  EXPECT_TRUE(contains(page, "3 different bugs in the last 2 campaigns: 1 new, 1 recurring, 1 known")) << page;
+  EXPECT_TRUE(contains(page, "Open first:</strong> <a href=\"/store/today/#bug-a\">"));
+  EXPECT_LT(page.find("yesterday/#bug-b"), page.find("today/#bug-k"));
+}
+
+TEST(FrontPage, HasNoGreenBarForACampaignThatIsTooShort) {
+  for (const std::uint64_t runs : {19U, 20U}) {
+    const std::string page = overview_page({},
+                                           {{.campaign = {.ended = "1", .definition = "; seeds []; storm "},
+                                             .plans = {{.plan = "storm", .passed = runs}}}},
+                                           {});
+    EXPECT_EQ(contains(page, "too short to mean much"), runs == 19);
+    EXPECT_EQ(contains(page, "<i class=\"valid\""), runs == 20);
+  }
 }
 
 TEST(Runs, LinkWhatSaysMostAboutThem) {

@@ -5,12 +5,14 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "harness/record/results/results_fields.h"
+
 namespace ordeal::harness {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int version = 1;  // of the table; one of another version is made anew
+constexpr int version = 2;  // of the table; one of another version is made anew
 
 std::unique_ptr<Database> opened(const fs::path& file) {
   auto database = std::make_unique<Database>(file);
@@ -21,7 +23,8 @@ std::unique_ptr<Database> opened(const fs::path& file) {
         "DROP TABLE IF EXISTS single_run;"
         "CREATE TABLE single_run (folder TEXT PRIMARY KEY, stamp INTEGER NOT NULL, plan TEXT, build TEXT, "
         "build_text TEXT, target TEXT, started TEXT, verdict TEXT, fingerprint TEXT, why TEXT, seed INTEGER, "
-        "outcome INTEGER, load_s REAL, longest_stall_s REAL, first_verdict_s REAL, ok_operations INTEGER);"
+        "outcome INTEGER, load_s REAL, longest_stall_s REAL, first_verdict_s REAL, ok_operations INTEGER, failures "
+        "TEXT);"
         "PRAGMA user_version = {}",
         version));
   }
@@ -50,12 +53,14 @@ std::vector<RememberedRun> RememberedRuns::load() {
   try {
     Statement rows = database_->prepare(
         "SELECT folder, plan, build, build_text, target, started, verdict, fingerprint, why, stamp, seed, outcome, "
-        "load_s, longest_stall_s, first_verdict_s, ok_operations FROM single_run");
+        "load_s, longest_stall_s, first_verdict_s, ok_operations, failures FROM single_run");
     std::uint64_t stamp = 0;
     RunRow run{.kept = Kept::all};
+    std::string failures;
     while (rows.next(run.folder, run.plan, run.build, run.build_text, run.target, run.started, run.verdict,
                      run.fingerprint, run.why, stamp, run.seed, run.outcome, run.load_s, run.longest_stall_s,
-                     run.first_verdict_s, run.ok_operations)) {
+                     run.first_verdict_s, run.ok_operations, failures)) {
+      run.failures = try_from_json<std::vector<RunFailure>>(failures).value_or(std::vector<RunFailure>());
       runs.push_back({stamp, run});
     }
   } catch (const std::runtime_error&) {
@@ -72,11 +77,11 @@ void RememberedRuns::save(const std::vector<RememberedRun>& runs) {
     for (const auto& [stamp, run] : runs) {
       database_->run(
           "INSERT OR REPLACE INTO single_run (folder, plan, build, build_text, target, started, verdict, fingerprint, "
-          "why, stamp, seed, outcome, load_s, longest_stall_s, first_verdict_s, ok_operations) "
-          "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+          "why, stamp, seed, outcome, load_s, longest_stall_s, first_verdict_s, ok_operations, failures) "
+          "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
           run.folder, run.plan, run.build, run.build_text, run.target, run.started, run.verdict, run.fingerprint,
           run.why, stamp, run.seed, run.outcome, run.load_s, run.longest_stall_s, run.first_verdict_s,
-          run.ok_operations);
+          run.ok_operations, to_json_line(run.failures));
     }
     transaction.commit();
   } catch (const std::runtime_error&) {  // the disk is full, for example

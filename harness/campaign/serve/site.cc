@@ -4,8 +4,10 @@
 #include <boost/json.hpp>
 #include <charconv>
 #include <chrono>
+#include <set>
 
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 #include "harness/campaign/run_campaign.h"
 #include "harness/campaign/serve/pages.h"
 #include "harness/campaign/serve/served_file.h"
@@ -82,21 +84,58 @@ std::string last_day_of(const CampaignRow& campaign) {
   return (campaign.ended.empty() ? utc_text(std::chrono::system_clock::now()) : campaign.ended).substr(0, 10);
 }
 
-CampaignFailures failures_for(const std::vector<CampaignTally>& campaigns, const std::vector<RunRow>& runs,
+std::vector<FailureGroup> bugs_of(const CampaignRow& campaign, CampaignIndex& index, const StoreFiles& files) {
+  return failures_of(index, campaign, known_to(campaign, index, files), last_day_of(campaign));
+}
+
+// The title of a bug is not stored, so this groups the failed runs of one campaign after the other.
+std::vector<RunRow> search_failures(const RunFilter& filter, std::size_t most, CampaignIndex& index,
+                                    const StoreFiles& files) {
+  RunFilter others = filter;
+  others.failure.clear();
+  std::vector<RunRow> found;
+  for (const CampaignRow& campaign : index.nights("", INT32_MAX)) {
+    if (found.size() >= most || (filter.campaign != 0 && filter.campaign != campaign.id)) continue;
+    std::set<std::int64_t> with_title;
+    for (const FailureGroup& bug : bugs_of(campaign, index, files)) {
+      if (!contains_in_any_case(title_of(bug), filter.failure)) continue;
+      for (const RunRow& run : bug.runs) with_title.insert(run.id);
+    }
+    for (RunRow& run : index.find_runs({.campaign = campaign.id, .verdict = "failed"}, INT32_MAX)) {
+      if (matches(with_title.contains(run.id) ? others : filter, run)) found.push_back(std::move(run));
+    }
+  }
+  return found;
+}
+
+// The command that the campaign's own summary suggests. Only that file knows how the campaign was started.
+std::string stored_next_command(const std::string& campaign_md) {
+  static const RE2 next("\nNext: `([^`\n]+)`\n$");
+  std::string command;
+  return RE2::PartialMatch(campaign_md, next, &command) ? command : "";
+}
+
+CampaignFailures failures_for(const std::vector<CampaignSummary>& campaigns, const std::vector<RunRow>& runs,
                               std::optional<CampaignIndex> index, const StoreFiles& files) {
   CampaignFailures failures;
-  for (const CampaignTally& tally : campaigns) {
-    if (tally.failed > 0) failures.try_emplace(tally.campaign.folder);
+  for (const CampaignSummary& night : campaigns) {
+    if (night.failed > 0) failures.try_emplace(night.campaign.folder);
   }
   for (const RunRow& run : runs) {
     if (run.outcome == RunStatus::failed) failures.try_emplace(std::filesystem::path(run.folder).parent_path());
   }
   if (!index || failures.empty()) return failures;
   for (const CampaignRow& row : index->nights("", INT32_MAX)) {
-    if (failures.contains(row.folder))
-      failures[row.folder] = failures_of(*index, row, known_to(row, *index, files), last_day_of(row));
+    if (failures.contains(row.folder)) failures[row.folder] = bugs_of(row, *index, files);
   }
   return failures;
+}
+
+std::vector<CampaignSummary> newest_counted(std::optional<CampaignIndex> index, int most) {
+  std::vector<CampaignSummary> list;
+  for (const CampaignRow& row : index ? index->nights("", most) : std::vector<CampaignRow>())
+    list.push_back(count_campaign(*index, row));
+  return list;
 }
 
 int page_in(const WebAddress& address) {
@@ -153,8 +192,10 @@ std::vector<ActiveRun> Site::playing() const {
 
 std::vector<RunRow> Site::newest_runs(const RunFilter& filter, int most) {
   std::vector<RunRow> of_campaigns;
-  if (auto campaigns = index()) of_campaigns = campaigns->find_runs(filter, most);
   const auto enough = static_cast<std::size_t>(most);
+  if (auto campaigns = index())
+    of_campaigns = filter.failure.empty() ? campaigns->find_runs(filter, most)
+                                          : search_failures(filter, enough, *campaigns, files_);
   return newest_of(of_campaigns, singles_.find(filter, enough), enough);
 }
 
@@ -163,8 +204,9 @@ SiteResponse Site::runs(const WebAddress& address) {
                           .verdict = address.asked("verdict"),
                           .plan = address.asked("plan"),
                           .build = address.asked("build"),
-                          .fingerprint = address.asked("fingerprint")},
+                          .failure = address.asked("failure")},
                .number = page_in(address)};
+  if (list.filter.failure.empty()) list.filter.failure = address.asked("fingerprint");  // as in links of 0.4.0
   if (auto campaigns = index()) {
     list.latest = campaigns->find_runs({}, runs_with_names);
     list.campaign = campaigns->campaign(list.filter.campaign);
@@ -173,13 +215,13 @@ SiteResponse Site::runs(const WebAddress& address) {
   list.has_more = cut_to(list.number, list.runs);
   if (list.filter.campaign == 0) list.unread = singles_.unread();
   list.failures = failures_for({}, list.runs, index(), files_);
-  return page(runs_page(list));
+  // The page's own policy restricts this to the hash of its script.
+  return {.policy = SiteResponse::page_policy + std::string("; script-src 'unsafe-inline'"), .body = runs_page(list)};
 }
 
 SiteResponse Site::campaigns(const WebAddress& address) const {
   const int number = page_in(address);
-  std::vector<CampaignTally> list;
-  if (auto campaigns = index()) list = campaigns->tallies(rows_until(number));
+  std::vector<CampaignSummary> list = newest_counted(index(), rows_until(number));
   const bool has_more = cut_to(number, list);
   return page(campaigns_page(list, number, has_more, failures_for(list, {}, index(), files_)));
 }
@@ -191,7 +233,10 @@ std::string Site::page_of_campaign(const std::string& folder) const {
   const auto row = std::ranges::find(nights, folder, &CampaignRow::folder);
   if (row == nights.end()) return "";
   CampaignSummary night = summarize_campaign(*campaigns, *row, known_to(*row, *campaigns, files_), last_day_of(*row));
-  if (night.new_failures() > 0) night.next_command = command_after(night, files_.path());
+  constexpr std::uint64_t longest = 1 << 20;
+  if (night.new_failures() == 0)
+    night.next_command = stored_next_command(files_.read(folder + "/campaign.md", longest));
+  if (night.next_command.empty()) night.next_command = command_after(night, files_.path());
   return campaign_page(night);
 }
 
@@ -252,8 +297,7 @@ SiteResponse Site::answer(const WebAddress& address) {
   if (what == "now") return page(active_runs_page(playing()));
   if (what == "campaigns") return campaigns(address);
   if (!what.empty()) return not_there();
-  std::vector<CampaignTally> last;
-  if (auto all = index()) last = all->tallies(campaigns_on_overview);
+  const std::vector<CampaignSummary> last = newest_counted(index(), campaigns_on_overview);
   const std::vector<RunRow> newest = newest_runs({}, runs_on_overview);
   return page(overview_page(playing(), last, newest, failures_for(last, newest, index(), files_)));
 }

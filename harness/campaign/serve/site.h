@@ -1,6 +1,6 @@
 // What the server answers to an address: a page, a file or an archive of the store. Knows no sockets. One thread.
 //
-//   /                          the runs of right now, the last campaigns, the last runs
+//   /                          the bugs of the last campaigns, those campaigns, the last runs
 //   /runs?verdict=failed       runs, filtered
 //   /campaigns                 all campaigns
 //   /now                       the runs of right now, with the ends of their logs

@@ -42,12 +42,14 @@ class SiteTest : public testing::Test {
     }
     // In one transaction, since otherwise each insertion would wait for the disk.
     std::string all = "BEGIN; CREATE TEMP TABLE two AS SELECT * FROM run; UPDATE two SET id = NULL;";
-    for (int pairs = 1; pairs < 60; ++pairs)
-      all += "UPDATE two SET number = number + 2; INSERT INTO run SELECT * FROM two;";
-    Database(folder_.path() / "campaigns.sqlite")
-        .run_all(all +
-                 "UPDATE run SET outcome = 1, verdict = 'unavailable', fingerprint = 'liveness/kill' WHERE number = 60;"
-                 "COMMIT");
+    for (int pairs = 1; pairs < 60; ++pairs) {
+      all += "UPDATE two SET number = number + 2; INSERT INTO run SELECT * FROM two WHERE number != 60;";
+      if (pairs != 29) continue;
+      all +=
+          "CREATE TEMP TABLE failed AS SELECT * FROM two WHERE number = 60; UPDATE failed SET outcome = 1, "
+          "verdict = 'unavailable', fingerprint = 'liveness/kill'; INSERT INTO run SELECT * FROM failed;";
+    }
+    Database(folder_.path() / "campaigns.sqlite").run_all(all + "COMMIT");
   }
 
   void add_run(const std::string& folder, const Results& results) {
@@ -94,6 +96,40 @@ TEST_F(SiteTest, ListsTheRunsThatAreAskedFor) {
       {"/runs?fingerprint=none&verdict=valid", 0},
   };
   for (const auto& [address, runs] : cases) EXPECT_EQ(runs_in(address), runs) << address;
+}
+
+TEST_F(SiteTest, TheFilterFindsAnyPartOfAnyFailureInAnyCase) {
+  Results results;
+  results.verdict = checker::Verdict::invalid;
+  results.failures = {named_failure("set", "lost", "nodes", results.verdict),
+                      named_failure("status", "two-leaders", "links", results.verdict)};
+  results.failures.back().summary = "n1 and n2 led in term 7";
+  results.fingerprint = results.failures.front().fingerprint;
+  add_run("quick/20261224T110000Z-9", results);
+  RunRow row{.number = 121, .plan = "bank", .outcome = RunStatus::failed, .folder = night_ + "/00121"};
+  record_results(results, row);
+  CampaignIndex(folder_.path()).add_run(1, row, {});
+  const std::pair<const char*, std::size_t> cases[] = {{"status/two-leaders/links", 2},
+                                                       {"LEADERS", 2},
+                                                       {"led+in+Term", 2},
+                                                       {"STALE", 1},
+                                                       {"lost&plan=bank", 1},
+                                                       {"lost&campaign=1", 1},
+                                                       {"lost&verdict=valid", 0},
+                                                       {"%25", 0},
+                                                       {"is_known", 0}};
+  for (const auto& [text, runs] : cases) EXPECT_EQ(runs_in(std::string("/runs?failure=") + text), runs) << text;
+  const SiteResponse remembered = Site(folder_.path()).answer(parse_address("/runs?failure=leaders&plan=").value());
+  EXPECT_TRUE(contains(std::get<std::string>(remembered.body), "20261224T110000Z-9"));
+  EXPECT_TRUE(contains(page("/runs?failure=leaders&campaign=1"), "n1 and n2 led in term 7"));
+  EXPECT_TRUE(contains(page("/runs?failure=leaders&campaign=1"), ">121</td>"));
+}
+
+TEST_F(SiteTest, ACampaignWithoutANewFailureShowsTheNextCommandOfItsSummary) {
+  Database(folder_.path() / "campaigns.sqlite").run("UPDATE campaign SET shard_count = 1");
+  CampaignIndex(folder_.path()).begin_attempt(1, {{.failure = "liveness/*"}});
+  folder_.write(night_ + "/campaign.md", "**night**\n\nNext: `ordeal campaign night --budget 12h`\n");
+  EXPECT_TRUE(contains(page("/store/" + night_ + "/"), ">ordeal campaign night --budget 12h</pre>"));
 }
 
 TEST_F(SiteTest, AnswersBeforeItHasReadAllOfThousandsOfRuns) {

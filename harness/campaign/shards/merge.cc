@@ -23,7 +23,7 @@ namespace fs = std::filesystem;
 struct Part {
   fs::path store;
   CampaignRow campaign;
-  std::vector<RunRow> runs;
+  std::vector<BriefRun> runs;
   std::vector<Problem> problems;
   std::vector<KnownFailure> known;
 };
@@ -39,7 +39,7 @@ Part part_in(const fs::path& store) {
   const std::int64_t id = newest.front().id;
   return {.store = store,
           .campaign = newest.front(),
-          .runs = index.runs(id),
+          .runs = index.brief_runs(id),
           .problems = index.problems(id),
           .known = index.known_failures(id)};
 }
@@ -77,7 +77,7 @@ void require_mergeable(const std::vector<Part>& parts, const MergeOptions& optio
                                     owner->second->store.string(), part.store.string(), what, number));
     };
     for (const std::uint64_t shard : part.campaign.shards) claim("shard", shard);
-    for (const RunRow& run : part.runs) claim("run", run.number);
+    for (const BriefRun& run : part.runs) claim("run", run.number);
   }
 }
 
@@ -152,8 +152,8 @@ CampaignRow merged_row(const std::vector<Part>& parts) {
 // All that the runs left: their folders, and what those without results printed. Lists the campaign's folder only once,
 // since on a network disk each question about a single file is slow.
 std::vector<fs::path> remnants_of(const Part& part) {
-  std::set<fs::path> names;
-  for (const RunRow& run : part.runs) names.insert(fs::path(run.folder).filename());
+  std::set<std::string> names;
+  for (const BriefRun& run : part.runs) names.insert(run.folder.substr(run.folder.rfind('/') + 1));
   std::vector<fs::path> remnants;
   std::error_code no_run_began;
   for (const fs::directory_entry& entry : fs::directory_iterator(part.store / part.campaign.folder, no_run_began)) {

@@ -60,6 +60,7 @@ class ClusterNight {
       if (whole) fs::remove_all(store_of(shard));
     }
     shrink_store(campaign_, options_.store, index_);
+    index_.prune(campaign_.name);
     return end;
   }
 

@@ -21,8 +21,6 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr int most_nights = 14;
-
 std::string month_before(const std::string& today) {
   std::tm time{};
   ::strptime(today.c_str(), "%F", &time);
@@ -30,50 +28,51 @@ std::string month_before(const std::string& today) {
   return fmt::format("{:%F}", fmt::gmtime(::timegm(&time)));
 }
 
-std::vector<FailureGroup> groups_of(const std::vector<RunRow>& runs, const std::vector<KnownFailure>& known,
-                                    const std::string& today, const std::filesystem::path& campaign) {
-  return group_failures(runs,
-                        {.find_known = [&](const RunFailure& one) { return find_known(known, one, today); },
-                         .passed_runs = [&](const std::string& target) { return passed_runs_near(campaign, target); }});
+std::vector<FailureGroup> groups_of(CampaignIndex& index, const CampaignRow& campaign,
+                                    const std::vector<KnownFailure>& known, const std::string& today) {
+  const auto passed = [&](const std::string& target) {
+    return passed_runs_near(index.store() / campaign.folder, target);
+  };
+  return group_failures(
+      index.runs(campaign.id, RunStatus::failed),
+      {.find_known = [&](const RunFailure& one) { return find_known(known, one, today); }, .passed_runs = passed});
 }
 
-std::vector<TrendRow> trend_of(const CampaignRow& night, const std::vector<RunRow>& runs) {
+std::vector<TrendRow> trend_of(CampaignIndex& index, const CampaignRow& night) {
   struct Sum {
     TrendRow row;
     double load_s = 0;
     std::uint64_t ok = 0;
-    std::vector<double> first_verdicts;
   };
   std::map<std::string, Sum> builds;
-  for (const RunRow& run : runs) {
-    Sum& sum = builds[run.build];
-    ++sum.row.runs;
-    sum.row.failed += run.outcome == RunStatus::failed ? 1 : 0;
-    sum.row.silent += is_conclusive(run.outcome) ? 0 : 1;
-    sum.row.longest_stall_s = std::max(sum.row.longest_stall_s, run.longest_stall_s);
-    sum.load_s += run.load_s;
-    sum.ok += run.ok_operations;
-    if (run.first_verdict_s > 0) sum.first_verdicts.push_back(run.first_verdict_s);
+  for (const RunTally& tally : index.tallies(night.id)) {
+    Sum& sum = builds[tally.build];
+    const auto runs = static_cast<int>(tally.runs);
+    sum.row.runs += runs;
+    sum.row.failed += tally.outcome == RunStatus::failed ? runs : 0;
+    sum.row.silent += is_conclusive(tally.outcome) ? 0 : runs;
+    sum.row.longest_stall_s = std::max(sum.row.longest_stall_s, tally.longest_stall_s);
+    sum.load_s += tally.load_s;
+    sum.ok += tally.ok_operations;
   }
   std::vector<TrendRow> rows;
   for (auto& [build, sum] : builds) {
     sum.row.night = night.started;
     sum.row.build = build;
     if (sum.load_s > 0) sum.row.ok_per_second = static_cast<double>(sum.ok) / sum.load_s;
-    std::ranges::sort(sum.first_verdicts);
-    if (!sum.first_verdicts.empty()) sum.row.first_verdict_s = sum.first_verdicts[sum.first_verdicts.size() / 2];
+    sum.row.first_verdict_s = index.median_first_verdict_s(night.id, build);
     rows.push_back(sum.row);
   }
   return rows;
 }
 
-std::vector<PlanTally> tally_plans(const std::vector<RunRow>& runs) {
+std::vector<PlanTally> tally_plans(const std::vector<RunTally>& sums) {
   std::map<std::pair<std::string, std::string>, PlanTally> tallies;
-  for (const RunRow& run : runs) {
-    PlanTally& tally = tallies.try_emplace({run.plan, run.build}, PlanTally{run.plan, run.build}).first->second;
-    ++(run.outcome == RunStatus::failed ? tally.failed
-       : is_conclusive(run.outcome)     ? tally.passed
-                                        : tally.inconclusive);
+  for (const RunTally& sum : sums) {
+    PlanTally& tally = tallies.try_emplace({sum.plan, sum.build}, PlanTally{sum.plan, sum.build}).first->second;
+    (sum.outcome == RunStatus::failed ? tally.failed
+     : is_conclusive(sum.outcome)     ? tally.passed
+                                      : tally.inconclusive) += sum.runs;
   }
   std::vector<PlanTally> rows;
   std::map<std::string, std::uint64_t> failed;  // by plan, so that its builds stay side by side
@@ -172,37 +171,50 @@ int CampaignSummary::new_failures() const {
   return static_cast<int>(std::ranges::count(failures, false, &FailureGroup::is_known));
 }
 
-CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& campaign,
-                                   const std::vector<KnownFailure>& known, const std::string& today) {
+CampaignSummary count_campaign(CampaignIndex& index, const CampaignRow& campaign) {
   CampaignSummary night{.campaign = index.campaign(campaign.id).value_or(campaign),
+                        .harness_failures = index.runs(campaign.id, RunStatus::harness_failure),
                         .recorded_problems = index.problems(campaign.id)};
   std::map<std::string, bool> build_is_conclusive;
   std::set<std::string> workloads;
-  const std::vector<RunRow> runs = index.runs(campaign.id);
-  for (const RunRow& run : runs) {
-    night.passed += run.outcome == RunStatus::passed ? 1 : 0;
-    night.failed += run.outcome == RunStatus::failed ? 1 : 0;
-    build_is_conclusive[run.build] |= is_conclusive(run.outcome);
-    if (run.outcome == RunStatus::harness_failure) night.harness_failures.push_back(run);
-    night.load_s += run.load_s;
-    if (run.outcome == RunStatus::inconclusive) night.silent_runs.push_back(run);
-    if (!run.workload.empty()) workloads.insert(run.workload);
-    if (!run.target.empty() && std::ranges::count(night.builds, run.build, &TestedBuild::name) == 0)
-      night.builds.push_back({.name = run.build, .target = run.target, .identity = run.build_text});
+  const std::vector<RunTally> tallies = index.tallies(campaign.id);
+  for (const RunTally& tally : tallies) {
+    const auto runs = static_cast<int>(tally.runs);
+    night.passed += tally.outcome == RunStatus::passed ? runs : 0;
+    night.failed += tally.outcome == RunStatus::failed ? runs : 0;
+    night.silent += tally.outcome == RunStatus::inconclusive ? runs : 0;
+    build_is_conclusive[tally.build] |= is_conclusive(tally.outcome);
+    night.load_s += tally.load_s;
+    if (!tally.workload.empty()) workloads.insert(tally.workload);
+    if (!tally.target.empty() && std::ranges::count(night.builds, tally.build, &TestedBuild::name) == 0)
+      night.builds.push_back({.name = tally.build, .target = tally.target, .identity = tally.build_text});
   }
-  night.silent = static_cast<int>(night.silent_runs.size());
   for (const auto& [build, conclusive] : build_is_conclusive) {
     if (!conclusive) night.inconclusive_builds.push_back(build);
   }
   night.workloads = {workloads.begin(), workloads.end()};
+  night.plans = tally_plans(tallies);
+  night.untested = index.untested(campaign.id, /*failures_are_known=*/true);
+  for (const std::string& entry : entries_in(night.campaign.definition)) {
+    const bool has_run = source_named(entry).is_sweep || std::ranges::count(night.plans, entry, &PlanTally::plan) > 0;
+    if (!has_run && night.campaign.shards.size() == night.campaign.shard_count) night.never_run.push_back(entry);
+  }
+  return night;
+}
+
+CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& campaign,
+                                   const std::vector<KnownFailure>& known, const std::string& today) {
+  CampaignSummary night = count_campaign(index, campaign);
+  night.silent_runs = index.runs(campaign.id, RunStatus::inconclusive);
   night.avoided = index.avoided(campaign.id);
-  night.failures = groups_of(runs, known, today, index.store() / night.campaign.folder);
+  night.failures = groups_of(index, campaign, known, today);
   sort_out_known(known, today, index, night);
   night.faults = index.coverage(campaign.id, Covered::faults);
   for (const CoverageRow& row : index.coverage(campaign.id, Covered::missing))
     night.missing.push_back(valid_utf8(row.what));
   night.operations = index.coverage(campaign.id, Covered::operations);
   count_situations(index, night);
+  const std::vector<BriefRun> runs = index.brief_runs(campaign.id);
   for (const BehaviorKind kind : {BehaviorKind::log_template, BehaviorKind::interruption}) {
     BehaviorCurve curve = behavior_curve(kind, index.behaviors(campaign.id, kind), runs);
     if (!curve.behaviors.empty()) night.curves.push_back(std::move(curve));
@@ -216,21 +228,18 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
          .text = fmt::format(
              "the runs tested different builds: {} differs between the shards, or changed during the campaign", name)});
   }
-  night.plans = tally_plans(runs);
-  night.untested = index.untested(campaign.id, /*failures_are_known=*/night.new_failures() == 0);
-  for (const std::string& entry : entries_in(night.campaign.definition)) {
-    const bool has_run = source_named(entry).is_sweep || std::ranges::count(night.plans, entry, &PlanTally::plan) > 0;
-    if (!has_run && night.campaign.shards.size() == night.campaign.shard_count) night.never_run.push_back(entry);
-  }
-  std::vector<TestedCommit> commits;
-  for (const CampaignRow& other : index.nights(campaign.name, most_nights)) {
-    if (other.started > campaign.started) continue;
-    const std::vector<RunRow> its_runs = other.id == campaign.id ? runs : index.runs(other.id);
-    const std::vector<TrendRow> rows = trend_of(other, its_runs);
-    night.trend.insert(night.trend.end(), rows.begin(), rows.end());
-    for (const GitBuild& build : index.git_builds(other.id)) commits.push_back(tested_commit(build, its_runs));
-  }
+  if (night.new_failures() > 0) night.untested = index.untested(campaign.id, /*failures_are_known=*/false);
   const std::vector<GitBuild> builds = index.git_builds(campaign.id);
+  std::vector<TestedCommit> commits;
+  for (const CampaignRow& other : index.nights(campaign.name, campaigns_in_trend)) {
+    if (other.started > campaign.started) continue;
+    const std::vector<TrendRow> rows = trend_of(index, other);
+    night.trend.insert(night.trend.end(), rows.begin(), rows.end());
+    if (builds.empty() || night.new_failures() == 0) continue;
+    const std::vector<RunRow> failed = index.runs(other.id, RunStatus::failed);
+    for (const GitBuild& build : index.git_builds(other.id))
+      commits.push_back(tested_commit(build, index.tallies(other.id), failed));
+  }
   for (FailureGroup& group : night.failures) {
     if (!group.is_known) group.bisect = suggest_bisect(group.runs, builds, commits, index.store());
   }
@@ -240,8 +249,7 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
 std::vector<FailureGroup> failures_of(CampaignIndex& index, const CampaignRow& campaign,
                                       const std::vector<KnownFailure>& known, const std::string& today) {
   CampaignSummary night{.campaign = campaign};
-  night.failures = groups_of(index.find_runs({.campaign = campaign.id, .verdict = "failed"}, INT32_MAX), known, today,
-                             index.store() / campaign.folder);
+  night.failures = groups_of(index, campaign, known, today);
   if (!night.failures.empty()) sort_out_known(known, today, index, night);
   return std::move(night.failures);
 }

@@ -92,6 +92,9 @@ struct CampaignSummary {
 CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& campaign,
                                    const std::vector<KnownFailure>& known, const std::string& today);
 
+// The part of summarize_campaign() that counts runs, and names builds and problems. This is much faster.
+CampaignSummary count_campaign(CampaignIndex& index, const CampaignRow& campaign);
+
 // Only the failures of summarize_campaign(), without `bisect`. This is much faster.
 std::vector<FailureGroup> failures_of(CampaignIndex& index, const CampaignRow& campaign,
                                       const std::vector<KnownFailure>& known, const std::string& today);

@@ -26,11 +26,14 @@ const GitBuild* last_good_build(const RunRow& run, const GitBuild& bad, const st
 
 }  // namespace
 
-TestedCommit tested_commit(const GitBuild& build, const std::vector<RunRow>& runs_of_campaign) {
+TestedCommit tested_commit(const GitBuild& build, const std::vector<RunTally>& tallies,
+                           const std::vector<RunRow>& failed) {
   TestedCommit tested{.build = build};
-  for (const RunRow& run : runs_of_campaign) {
+  for (const RunTally& tally : tallies) {
+    if (tally.build == build.name && tally.outcome == RunStatus::passed) tested.passed_plans.insert(tally.plan);
+  }
+  for (const RunRow& run : failed) {
     if (run.build != build.name) continue;
-    if (run.outcome == RunStatus::passed) tested.passed_plans.insert(run.plan);
     for (const RunFailure& failure : run.failures) tested.failures.insert(failure.without_fault());
   }
   return tested;

@@ -18,7 +18,8 @@ struct TestedCommit {
   std::set<std::string> failures{};  // without their faults
 };
 
-TestedCommit tested_commit(const GitBuild& build, const std::vector<RunRow>& runs_of_campaign);
+TestedCommit tested_commit(const GitBuild& build, const std::vector<RunTally>& tallies,
+                           const std::vector<RunRow>& failed);
 
 // The `ordeal bisect` command for the first suitable run of a failure; empty: there is none. The good commit has passed
 // the run's plan and has never shown the failure. Earlier commits of the same build take precedence over other builds.
