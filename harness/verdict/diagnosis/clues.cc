@@ -66,9 +66,7 @@ void ClueFinder::observe(const Event& event) {
   if (event.process == checker::nemesis_process) return observe_nemesis(event);
   if (newest_ == nullptr || event.type != EventType::ok || event.key != witness_.call.key) return;
   const bool shown = shows(event, left_by(*newest_));
-  if (event.index < witness_.call.index) {
-    clues_.shown_before = clues_.shown_before || shown;
-  } else if (event.index > witness_.completion.index) {
+  if (event.index > witness_.completion.index) {
     // Of a register, another value may be a newer one.
     const bool old = event.value.get_if<checker::List>() != nullptr || event.value == witness_.completion.value;
     if (shown) clues_.shows_later = true;

@@ -32,11 +32,9 @@ struct Clues {
 
   Nodes at_read{};             // when the impossible read returned
   Nodes at_acknowledgement{};  // when the newer value was acknowledged
-  // Somebody had read the newer value, or replaced it by a cas, before the impossible read was called.
-  bool shown_before = false;
-  // true: somebody did so later. false: after healing the key still holds the value that the newer one had replaced, so
-  // that one is lost. nullopt: neither can be seen, for example because of later writes, or since the node that was
-  // asked last had not caught up.
+  // true: somebody later read the newer value, or replaced it by a cas. false: after healing the key still holds the
+  // value that the newer one had replaced, so that one is lost. nullopt: neither can be seen, for example because of
+  // later writes, or since the node that was asked last had not caught up.
   std::optional<bool> shows_later{};
   // The node that answered the impossible read had ended and started again since the newer value was acknowledged.
   bool restarted = false;

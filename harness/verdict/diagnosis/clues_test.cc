@@ -51,12 +51,10 @@ Event observation(int at, const char* f, const checker::Value& value) {
 
 const Event recovery = observation(30, "recovery", checker::Map());
 
-TEST(Clues, TellWhetherTheNewerValueWasReadBeforeAndLater) {
-  const Event replaced = event_of(15, 3, EventType::ok, "cas", checker::List{7, 8});
-  EXPECT_TRUE(clues_in({read(15, 7)}).shown_before);
-  EXPECT_TRUE(clues_in({replaced}).shown_before);
-  EXPECT_TRUE(clues_in({read(15, 7)}, witness_of("cas", checker::List{5, 7})).shown_before);
-  EXPECT_FALSE(clues_in({read(15, 5), read(25, 7)}).shown_before);
+TEST(Clues, TellWhetherTheNewerValueWasReadLater) {
+  EXPECT_EQ(clues_in({event_of(25, 3, EventType::ok, "cas", checker::List{7, 8})}).shows_later, true);
+  EXPECT_EQ(clues_in({read(25, 7)}, witness_of("cas", checker::List{5, 7})).shows_later, true);
+  EXPECT_EQ(clues_in({read(15, 7)}).shows_later, std::nullopt);
   EXPECT_EQ(clues_in({read(25, 7)}).shows_later, true);
   EXPECT_EQ(clues_in({read(25, 5), recovery, read(31, 5)}).shows_later, false) << "5 for good";
   EXPECT_EQ(clues_in({read(25, 5), recovery, read(31, 9)}).shows_later, std::nullopt);
@@ -81,7 +79,6 @@ TEST(Clues, TellOfAnElementWhatTheyTellOfAValue) {
   checker::Witness witness = witness_of("append", 7);
   witness.completion.value = witness.operations.back().value = checker::List{5};
   const auto list = [](int at, const checker::List& value) { return event_of(at, 3, EventType::ok, "read", value); };
-  EXPECT_TRUE(clues_in({list(15, {5, 7})}, witness).shown_before);
   EXPECT_EQ(clues_in({list(25, {5, 7, 8})}, witness).shows_later, true);
   EXPECT_EQ(clues_in({recovery, list(31, {5, 8})}, witness).shows_later, false);
 }

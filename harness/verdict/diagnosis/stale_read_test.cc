@@ -20,9 +20,8 @@ Clues::Around says(int before, int after, int at = 20, int again = 21) {
 const Clues::Nodes nobody_led{{"n1", says(0, 0)}, {"n3", says(0, 0)}};
 const Clues::Nodes n3_was_leader{{"n1", says(0, 0)}, {"n3", says(5, 5)}};
 
-Clues clues(Clues::Nodes at_read, bool shown_before = true, Clues::Nodes at_acknowledgement = nobody_led) {
-  return {
-      .at_read = std::move(at_read), .at_acknowledgement = std::move(at_acknowledgement), .shown_before = shown_before};
+Clues clues(Clues::Nodes at_read, Clues::Nodes at_acknowledgement = nobody_led) {
+  return {.at_read = std::move(at_read), .at_acknowledgement = std::move(at_acknowledgement)};
 }
 
 std::optional<Circumstance> cause_of_read(const Clues& found, const StaleRead& read = at_n3) {
@@ -47,27 +46,24 @@ TEST(StaleRead, PointsToACauseByTheRoleOfItsNode) {
        Circumstance::deposed_leader},
   };
   for (const auto& one : cases)
-    EXPECT_EQ(cause_of_read(clues({{"n1", one.n1}, {"n3", one.n3}}, true, one.at_acknowledgement)), one.expected)
-        << one.who;
+    EXPECT_EQ(cause_of_read(clues({{"n1", one.n1}, {"n3", one.n3}}, one.at_acknowledgement)), one.expected) << one.who;
 }
 
 TEST(StaleRead, AtANewLeaderThatHadAppliedItsWholeLogWasNotTooEarly) {
   Clues::Around settled = says(5, 5, 18);
   settled.before->settled = seconds(17);
-  EXPECT_EQ(cause_of_read(clues({{"n3", settled}}, false)), Circumstance::incomplete_leader);
-  EXPECT_EQ(cause_of_read(clues({{"n3", settled}}, true)), Circumstance::incomplete_leader);
+  EXPECT_EQ(cause_of_read(clues({{"n3", settled}})), Circumstance::incomplete_leader);
 }
 
 TEST(StaleRead, AtASteadyLeaderIsEarlyOnlyIfThatNodeAcknowledgedTheNewerValue) {
-  EXPECT_EQ(cause_of_read(clues(n3_was_leader, false, n3_was_leader), {"n3", seconds(20), "n3"}),
-            Circumstance::early_read);
-  EXPECT_FALSE(cause_of_read(clues(n3_was_leader, false, n3_was_leader)));
+  EXPECT_EQ(cause_of_read(clues(n3_was_leader, n3_was_leader), {"n3", seconds(20), "n3"}), Circumstance::early_read);
+  EXPECT_FALSE(cause_of_read(clues(n3_was_leader, n3_was_leader)));
 }
 
 TEST(StaleRead, WithoutTermsBlamesTheLeaderThatDidNotAcknowledgeTheNewerValue) {
   const Clues::Around leads{.before = Clues::Answer{.leads = true}};
   const Clues::Nodes both{{"n2", leads}, {"n3", leads}};
-  EXPECT_EQ(cause_of_read(clues(both, false, both)), Circumstance::deposed_leader);
+  EXPECT_EQ(cause_of_read(clues(both, both)), Circumstance::deposed_leader);
 }
 
 TEST(StaleRead, IsNotBlamedWithoutRolesOrIfTheValueMayBeLost) {

@@ -135,16 +135,10 @@ std::vector<std::string> most_suspicious(std::vector<Suspect> suspects) {
 NearbyEvents nearby_events(const Inquiry& question, const Surroundings& around) {
   const TimeInQuestion& time = question.time;
   NearbyEvents events;
-  for (const SnapshotSeen& snapshot : around.snapshots)
-    events.snapshot |= time.holds(snapshot.time) && question.nodes.contains(snapshot.node);
   for (const std::string& node : question.nodes)
     events.ignored_disk_error |= swallowed_error(node, time.to, around) != nullptr;
-  for (const FaultSpan& fault : around.faults) {
+  for (const FaultSpan& fault : around.faults)
     events.unsynced_loss |= time.meets(fault) && can_have_taken(fault, question.written);
-    const bool has_just_healed = fault.healed && abs(*fault.healed - time.to) < std::chrono::milliseconds(150);
-    events.just_started |=
-        has_just_healed && ends_processes(fault) && std::ranges::includes(fault.nodes, question.nodes);
-  }
   return events;
 }
 

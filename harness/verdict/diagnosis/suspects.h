@@ -53,9 +53,8 @@ Inquiry inquiry_into(const NodeExit& crash, const Surroundings& around);
 
 // What happened in the time in question.
 struct NearbyEvents {
-  bool unsynced_loss = false;  // a power failure may have taken the data in question
-  // At a node that the failure names:
-  bool snapshot = false, ignored_disk_error = false, just_started = false;
+  bool unsynced_loss = false;       // a power failure may have taken the data in question
+  bool ignored_disk_error = false;  // at a node that the failure names
 };
 
 NearbyEvents nearby_events(const Inquiry& question, const Surroundings& around);
