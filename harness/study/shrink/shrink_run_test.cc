@@ -6,6 +6,8 @@
 #include <unistd.h>
 
 #include "harness/record/directory/scratch_directory.h"
+#include "harness/record/testing/temporary_directory.h"
+#include "harness/verdict/diagnosis/passed_runs.h"
 
 namespace ordeal::harness {
 namespace {
@@ -35,6 +37,25 @@ Results failed_with(const std::vector<std::string>& fingerprints) {
 bool is_same_bug(const Results& candidate, const Results& original) {
   const RunDirectory directory("/nonexistent");
   return shows_same_bug({directory, candidate}, {directory, original});
+}
+
+TEST(ShowsSameBug, RejectsOtherUnusualLinesOrAnotherCircumstance) {
+  const TemporaryDirectory store;
+  store.write("campaigns.sqlite", "");
+  store.write("campaigns/night/1/00001/results.json", "");
+  save_passed_runs(store.path() / "campaigns/night/1", 1, "", {100, {{"routine", {30, 1}}}});
+  const RunDirectory directory(store.path() / "campaigns/night/1/00001");
+  const auto after = [](std::vector<std::string> lines, std::optional<Circumstance> circumstance = {}) {
+    Results results = failed_with({"linearizable/stale-read/nodes"});
+    std::tie(results.failures[0].uncommon, results.failures[0].circumstance) = std::tie(lines, circumstance);
+    return results;
+  };
+  const Results original = after({"by chance", "cause"}, Circumstance::follower);
+  const auto is_accepted = [&](const Results& one) { return shows_same_bug({directory, one}, {directory, original}); };
+  EXPECT_TRUE(is_accepted(after({"cause"})));
+  EXPECT_TRUE(is_accepted(after({"routine"}, Circumstance::follower)));
+  EXPECT_FALSE(is_accepted(after({"other cause"})));
+  EXPECT_FALSE(is_accepted(after({"cause"}, Circumstance::deposed_leader)));
 }
 
 TEST(ShowsSameBug, NeedsTheSameAnomalyUnderAnyFault) {
