@@ -28,6 +28,7 @@
 #include "harness/report/text/consistency_words.h"
 #include "harness/report/text/coverage_words.h"
 #include "harness/report/text/headlines.h"
+#include "harness/report/text/trait_words.h"
 #include "harness/report/text/verdict_words.h"
 #include "harness/spec/schema/shell_word.h"
 #include "harness/text/quantities.h"
@@ -68,7 +69,21 @@ Markup bullet_list(const std::vector<std::string>& texts) {
   return items.empty() ? Markup() : render("page.html#list", {{"items", items}});
 }
 
-Markup cause_list(const std::vector<std::string>& suspects, const std::string& run) {
+Markup unusual_table(const RunFailure& failure, bool has_logs) {
+  ReportTable table{.caption = "What this run did before the failure, and passed runs did not",
+                    .columns = {{"time", "number"}, {"where", "short"}, {"what"}, {"how often", "soft"}}};
+  for (const Trait& trait : failure.unusual) {
+    const bool is_line = !trait.file.empty();
+    const std::string place = is_line ? fmt::format("{}/{}:{}", trait.node, trait.file, trait.line) : trait.node;
+    table.add({window_time_text(trait.time),
+               is_line && has_logs ? hyperlink(log_line_url(trait.node, trait.file, trait.line), place) : place,
+               is_line ? render("report.html#code", {{"text", trait.example}}) : trait_words(trait.text),
+               trait_rarity(trait, failure)});
+  }
+  return table.html();
+}
+
+Markup cause_list(const std::vector<std::string>& suspects, const Markup& unusual, const std::string& run) {
   TemplateList items;
   for (const std::string& line : suspects) {
     std::string label;
@@ -78,7 +93,8 @@ Markup cause_list(const std::vector<std::string>& suspects, const std::string& r
     items.push_back(
         {{"label", label}, {"text", prose(elided(line.substr(label.empty() ? 0 : label.size() + 2), longest_text))}});
   }
-  return items.empty() ? Markup() : render("report.html#causes", {{"items", items}, {"run", run}});
+  if (items.empty() && unusual.empty()) return {};
+  return render("report.html#causes", {{"unusual", unusual}, {"items", items}, {"run", run}});
 }
 
 Markup yes_or_no(bool yes) {
@@ -304,7 +320,7 @@ std::string to_html(const Results& results, const HistoryDigest& history, const 
       {"broken_rule",
        results.broken_rule ? broken_rule_section(*results.broken_rule, links.requests_at_broken_rule) : ""},
       {"outage", results.outage ? outage_section(*results.outage, history) : ""},
-      {"causes", cause_list(results.suspects, run)},
+      {"causes", cause_list(results.suspects, unusual_table(first_failure(results), links.has_logs_page), run)},
       {"causality", causality_section(links.causality, history)},
       {"sequence", sequence_diagram(sequence, history)},
       {"pcap", links.pcap},

@@ -16,6 +16,7 @@
 #include "harness/record/results/witness_text.h"
 #include "harness/report/table.h"
 #include "harness/report/text/coverage_words.h"
+#include "harness/report/text/trait_words.h"
 #include "harness/report/text/verdict_words.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
@@ -141,9 +142,11 @@ void write_finding(Page& page, const Finding& finding, const Columns& columns) {
 }
 
 void write_suspects(Page& page, const Results& results) {
-  if (results.suspects.empty()) return;
+  const std::vector<std::string> unusual = unusual_lines(first_failure(results));
+  if (results.suspects.empty() && unusual.empty()) return;
   page.gap();
   page.line("    Causes:");
+  for (const std::string& line : unusual) page.paragraph("      -", 8, "Unusual: " + line);
   for (const std::string& line : results.suspects) page.paragraph("      -", 8, line);
   page.gap();
 }

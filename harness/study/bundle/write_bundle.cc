@@ -211,6 +211,11 @@ void restage_reports(const RunDirectory& staged, const std::string& archive, Bun
   Results results = results_in(staged);
   results.repeat_command = "ordeal replay " + shell_word(archive);
   results.frozen.clear();
+  for (RunFailure& failure : results.failures) {
+    if (exists(staged.path() / "nodes")) break;  // otherwise the logs were left out for their secrets
+    failure.unusual.clear();
+    failure.uncommon.clear();
+  }
   HistoryDigest history;
   for_each_event(staged, [&](const checker::Event& event) { history.observe(event); });
   write_reports(results, history, staged);
@@ -219,14 +224,16 @@ void restage_reports(const RunDirectory& staged, const std::string& archive, Bun
 
 std::vector<std::string> hints_for(const Issue& issue, const RunDirectory& folder) {
   std::vector<std::string> hints;
+  const std::string run = shell_word(as_typed(folder.path()));
   if (issue.rates.empty())
-    hints.push_back(fmt::format("To state a repeat rate, run `ordeal replay RUN{}` and write the bundle again.",
+    hints.push_back(fmt::format("To state a repeat rate, run `ordeal replay {}{}` and write the bundle again.", run,
                                 is_simulated(folder) ? " --real-time" : ""));
   if (is_simulated(folder))
     hints.emplace_back(
         "With the same builds of ordeal and the server, `ordeal replay BUNDLE --recorded` repeats the run exactly.");
   if (issue.shrunk.empty() && issue.results.plan != regression_name && !exists(folder.not_shrunk()))
-    hints.emplace_back("To minimize the steps, run `ordeal shrink RUN --regression` and write the bundle again.");
+    hints.push_back(
+        fmt::format("To minimize the steps, run `ordeal shrink {} --regression` and write the bundle again.", run));
   if (issue.results.build.version.empty())
     hints.emplace_back("The target defines no `version`, so specify it with --tested-version.");
   return hints;
