@@ -30,6 +30,46 @@ class Findings(Project):
                              exploratory=True)
 
 
+class Bugs(Findings):
+    """The server gives up for one of two reasons, which only its log tells apart."""
+
+    def setUp(self):
+        super().setUp()
+        launcher = self.root / "launch"
+        launcher.write_text(launcher.read_text().replace("exec ", """echo "$$ has started with $DB_PASSWORD"
+[ -z "$CAUSE" ] || (sleep 1; echo "12:00:01 $CAUSE 7 with $DB_PASSWORD"; sleep 1; echo gave up) &
+exec """))
+        self.target(**{"log-alarms": ["gave up"], "knobs": {"cause": {
+            "none": [], "listener": {"environment": {"CAUSE": "the listener stopped on port"}},
+            "snapshot": {"environment": {"CAUSE": "no snapshot for peer"}}}}})
+        self.tests = [self.scenario(write(1), {"sleep": "3s"}, name=f"test-{number}", knobs={"cause": cause})
+                      for number, cause in enumerate(["listener", "snapshot", *["none"] * 5])]
+
+    def bugs(self, code, known=(), says=""):
+        self.expect(code, *self.campaign(*self.tests, seeds=[1, 2], known=list(known)), says=says)
+        return {"listener" if "listener" in str(bug["evidence"]) else "snapshot": bug
+                for bug in json.loads(self.summary())["bugs"]}
+
+    def test_two_causes_of_one_fingerprint_are_two_bugs_that_can_be_accepted_separately(self):
+        first = self.bugs(1, says="2 new failures")
+        for cause, bug in first.items():
+            self.assertEqual((bug["fingerprints"], len(bug["runs"])), (["log-alarms/gave-up/no-fault"], 2))
+            self.assertRegex((self.root / "store" / bug["brief"]).read_text(),
+                             rf"stdout.log:\d+: .*{cause}.* 7 with \d+ \(in 0 of 10 passed runs\)")
+            self.assertIn(bug["id"], self.summary("junit.xml"))
+            report = (self.root / "store" / bug["runs"][0]["folder"] / "report.html").read_text()
+            self.assertRegex(report, rf'(?s)id="unusual".*?logs.html#n1/stdout.log:\d+".*?{cause}')
+        for file in self.root.glob("store/campaigns/night/*/*.*"):
+            self.assertNotIn("store_1", file.read_text(), file)
+        entry = {"failure": "log-alarms/gave-up/*", "log": "no snapshot for peer"}
+        second = self.bugs(1, [entry], says="1 new failure, 1 known")
+        self.assertEqual({cause: (bug["id"], bug["status"]) for cause, bug in second.items()},
+                         {"listener": (first["listener"]["id"], "recurring"),
+                          "snapshot": (first["snapshot"]["id"], "known")})
+        self.bugs(0, [{"failure": "log-alarms/*"}], says="covers runs that look like 2 different bugs")
+        self.simulate(1, self.tests[0], says=r"Unusual: .*the listener stopped")
+
+
 class KnownFailures(Findings):
     def campaign_that_knows(self, code, test, *fingerprints, says=""):
         (self.root / "known.yaml").write_text(json.dumps([{"failure": one} for one in fingerprints]))

@@ -5,13 +5,22 @@
 #include <map>
 #include <set>
 
+#include "harness/verdict/diagnosis/broken_promise.h"
+
 namespace ordeal::harness {
 namespace {
 
-// Runs with the same key show the same failure, so only a few of them stay complete.
+// Runs with the same key show the same failure, so only a few of them stay complete. A rare bug may share its
+// fingerprint with a frequent one, and differ only in its circumstance or its last unusual line.
 std::string retention_key(const RunRow& run) {
   std::string key = run.fingerprint + run.symptom;
-  for (const RunFailure& failure : run.failures) key += failure.fingerprint;
+  for (const RunFailure& failure : run.failures) {
+    const auto is_telling = [&](const Trait& trait) {
+      return !trait.file.empty() && trait.passed_runs == 0 && std::ranges::count(failure.uncommon, trait.text) > 0;
+    };
+    const auto line = std::find_if(failure.unusual.rbegin(), failure.unusual.rend(), is_telling);
+    key += failure.fingerprint + broken_promise(failure).variant + (line == failure.unusual.rend() ? "" : line->text);
+  }
   return key;
 }
 

@@ -32,6 +32,14 @@ TEST(KeptFolders, TheOthersLeaveTheirResults) {
               UnorderedElementsAre(testing::Pair(7, Kept::results), testing::Pair(5, Kept::results)));
 }
 
+TEST(KeptFolders, IncludeARareBugThatSharesItsFingerprintWithAFrequentOne) {
+  std::vector<RunRow> runs{run(9, "a", 50), run(7, "a", 900), run(6, "a", 10), run(5, "a", 800), run(4, "a", 700)};
+  for (RunRow& one : runs) one.failures = {{"a"}};
+  runs[1].failures = {{.fingerprint = "a", .unusual = {{.text = "rare", .file = "stderr.log"}}, .uncommon = {"rare"}}};
+  runs[3].failures = {{.fingerprint = "a", .circumstance = Circumstance::follower}};
+  EXPECT_THAT(changes(runs, {.failures = 1}), UnorderedElementsAre(testing::Pair(4, Kept::results)));
+}
+
 TEST(KeptFolders, WhatIsTooOldGoesAltogether) {
   EXPECT_THAT(changes({run(2, "a", 50), run(1, "", 5, Kept::results)}, {}, "2026-12-19"),
               UnorderedElementsAre(testing::Pair(1, Kept::nothing), testing::Pair(2, Kept::nothing)));

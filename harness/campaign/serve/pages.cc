@@ -49,10 +49,6 @@ std::string similar_runs_url(const std::string& fingerprint) {
   return fingerprint.empty() ? "" : runs_url({.failure = fingerprint});
 }
 
-const std::string& id_of(const FailureGroup& bug) {
-  return bug.name;
-}
-
 Markup report_or_log(const RunRow& run) {
   const bool has_no_results = run.verdict == harness_failure_verdict || run.verdict == missing_verdict;
   if (has_no_results) return store_link(run.folder + ".log", "log");
@@ -106,21 +102,20 @@ Markup run_table(const std::vector<RunRow>& runs, const CampaignFailures& failur
 
 // Lists a bug once, as the newest campaign has seen it. The order within a campaign is that of its page.
 Markup bug_list(const std::vector<CampaignSummary>& campaigns, const CampaignFailures& failures) {
-  std::set<std::string> ids, known_fingerprints;
+  std::set<std::string> ids;
   TemplateList bugs, known;
   std::size_t recurring = 0;
   for (const CampaignSummary& night : campaigns) {
     const CampaignRow& campaign = night.campaign;
     for (const FailureGroup& bug : groups_in(campaign.folder, failures)) {
-      if (known_fingerprints.contains(bug.fingerprint) || !ids.insert(id_of(bug)).second) continue;
-      if (bug.is_known) known_fingerprints.insert(bug.fingerprint);
+      if (!ids.insert(bug.id).second) continue;
       if (!bug.is_known && bug.seen_before) ++recurring;
       const RunRow& run = bug.runs.front();
-      const std::string url = fmt::format("/store/{}/#bug-{}", url_path(campaign.folder), url_segment(id_of(bug)));
+      const std::string url = fmt::format("/store/{}/#bug-{}", url_path(campaign.folder), url_segment(bug.id));
       (bug.is_known ? known : bugs)
           .push_back({{"style", bug.is_known ? "unknown" : "invalid"},
                       {"status", status_of(bug)},
-                      {"link", hyperlink(url, elided(title_of(bug), 200))},
+                      {"link", hyperlink(url, elided(bug.title, 200))},
                       {"is_first", !bug.is_known && bugs.empty()},
                       {"why", elided(run.why, 130)},
                       {"runs", counted(bug.run_count(), "run")},
@@ -215,10 +210,6 @@ TemplateFields run_banner(const RunRow& run) {
 }
 
 }  // namespace
-
-std::string title_of(const FailureGroup& bug) {
-  return bug.name;
-}
 
 std::string overview_page(const std::vector<ActiveRun>& playing, const std::vector<CampaignSummary>& campaigns,
                           const std::vector<RunRow>& runs, const CampaignFailures& failures) {

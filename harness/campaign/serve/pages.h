@@ -22,8 +22,6 @@ inline constexpr int rows_a_page = 50;
 // The failures of the campaigns that a page mentions, by the directory of the campaign.
 using CampaignFailures = std::map<std::string, std::vector<FailureGroup>>;
 
-std::string title_of(const FailureGroup& bug);
-
 struct RunPage {
   RunFilter filter{};
   std::optional<CampaignRow> campaign{};  // the one that the filter names

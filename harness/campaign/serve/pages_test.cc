@@ -56,14 +56,14 @@ TEST(Pages, OfRunsLinkTheirNeighboursWithTheSameFilter) {
 }
 
 TEST(FrontPage, ListsEachBugOnceAndNamesTheOneToOpenFirst) {
-  const auto bug = [](const char* name, const char* fingerprint, bool is_known, bool seen_before) {
+  const auto bug = [](const char* id, const char* fingerprint, bool is_known, bool seen_before) {
     return FailureGroup{
-        .fingerprint = fingerprint, .runs = {run("1")}, .is_known = is_known, .seen_before = seen_before, .name = name};
+        .fingerprint = fingerprint, .runs = {run("1")}, .is_known = is_known, .seen_before = seen_before, .id = id};
   };
   const std::string page = overview_page(
       {}, {{.campaign = {.folder = "today"}}, {.campaign = {.folder = "yesterday"}}}, {},
-      {{"today", {bug("a", "a/x", false, true), bug("k/x", "k/x", true, true)}},
-       {"yesterday", {bug("a", "a/y", false, false), bug("k", "k/x", false, false), bug("b", "b/x", false, false)}}});
+      {{"today", {bug("a", "a/x", false, true), bug("k", "k/x", true, true)}},
+       {"yesterday", {bug("a", "a/y", false, false), bug("k", "k/x", false, false), bug("b", "k/x", false, false)}}});
   EXPECT_TRUE(contains(page, "3 different bugs in the last 2 campaigns: 1 new, 1 recurring, 1 known")) << page;
   EXPECT_TRUE(contains(page, "Open first:</strong> <a href=\"/store/today/#bug-a\">"));
   EXPECT_LT(page.find("yesterday/#bug-b"), page.find("today/#bug-k"));

@@ -98,7 +98,7 @@ std::vector<RunRow> search_failures(const RunFilter& filter, std::size_t most, C
     if (found.size() >= most || (filter.campaign != 0 && filter.campaign != campaign.id)) continue;
     std::set<std::int64_t> with_title;
     for (const FailureGroup& bug : bugs_of(campaign, index, files)) {
-      if (!contains_in_any_case(title_of(bug), filter.failure)) continue;
+      if (!contains_in_any_case(bug.title + "\n" + bug.id, filter.failure)) continue;
       for (const RunRow& run : bug.runs) with_title.insert(run.id);
     }
     for (RunRow& run : index.find_runs({.campaign = campaign.id, .verdict = "failed"}, INT32_MAX)) {
@@ -206,7 +206,6 @@ SiteResponse Site::runs(const WebAddress& address) {
                           .build = address.asked("build"),
                           .failure = address.asked("failure")},
                .number = page_in(address)};
-  if (list.filter.failure.empty()) list.filter.failure = address.asked("fingerprint");  // as in links of 0.4.0
   if (auto campaigns = index()) {
     list.latest = campaigns->find_runs({}, runs_with_names);
     list.campaign = campaigns->campaign(list.filter.campaign);

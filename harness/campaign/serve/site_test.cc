@@ -92,8 +92,8 @@ TEST_F(SiteTest, ListsTheRunsThatAreAskedFor) {
       {"/runs?plan=quick", 2},
       {"/runs?build=raftd", 2},
       {"/runs?plan=swarm&page=2", 10},
-      {"/runs?fingerprint=linearizable/stale/links", 1},
-      {"/runs?fingerprint=none&verdict=valid", 0},
+      {"/runs?failure=linearizable/stale/links", 1},
+      {"/runs?failure=none&verdict=valid", 0},
   };
   for (const auto& [address, runs] : cases) EXPECT_EQ(runs_in(address), runs) << address;
 }

@@ -39,7 +39,8 @@ TemplateList fingerprint_items(const FailureGroup& group, const char* run_page) 
     for (std::size_t at = 0; at < std::min(part.runs.size(), most_links); ++at)
       links += (at == 0 ? "" : ", ") + run_link(part.runs[at], run_page);
     if (part.runs.size() > most_links) links += fmt::format(" and {} more", part.runs.size() - most_links);
-    items.push_back({{"fingerprint", part.fingerprint}, {"runs", links}});
+    items.push_back(
+        {{"fingerprint", part.fingerprint}, {"no_fault", part.fingerprint.ends_with("/no-fault")}, {"runs", links}});
   }
   return items;
 }
