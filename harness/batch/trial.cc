@@ -3,14 +3,14 @@
 namespace ordeal::harness {
 namespace {
 
-void add_to_tally(const RunOutcome& outcome, bool shows_failure, Tally& tally) {
+void add_to_tally(const RunOutcome& outcome, const std::optional<Results>& failure, bool counts, Tally& tally) {
   if (!is_conclusive(outcome.status)) {
     ++tally.inconclusive;
     tally.last_reason = outcome.reason;
     if (outcome.status == RunStatus::harness_failure) ++tally.harness_failures;
   } else if (outcome.status == RunStatus::passed) {
     ++tally.rate.runs;
-  } else if (shows_failure) {
+  } else if (counts && (!failure || is_same_failure(*outcome.results, *failure))) {
     ++tally.rate.runs;
     ++tally.rate.failed;
   } else {
@@ -28,10 +28,8 @@ Tally trial(const Test& test, const std::optional<Results>& failure, const Trial
   Tally tally;
   const auto count = [&](const RunSpec& run, const RunOutcome& outcome) {
     if (outcome.status == RunStatus::failed) ++tally.fingerprints[outcome.results->fingerprint];
-    const bool shows_failure = outcome.status == RunStatus::failed &&
-                               (!failure || is_same_failure(*outcome.results, *failure)) &&
-                               options.counts(run, *outcome.results);
-    if (!options.batch.interrupted() || !is_conclusive(outcome.status)) add_to_tally(outcome, shows_failure, tally);
+    const bool counts = outcome.status == RunStatus::failed && (!options.counts || options.counts(run, outcome));
+    if (!options.batch.interrupted() || !is_conclusive(outcome.status)) add_to_tally(outcome, failure, counts, tally);
     options.finished(run, outcome);
     if (outcome.status == RunStatus::passed && !options.keeps_passed) std::filesystem::remove_all(run.directory);
   };

@@ -40,8 +40,7 @@ struct TrialOptions {
   std::function<bool(const Tally&)> is_enough = [](const Tally&) { return false; };
   RunHandler finished = [](const RunSpec&, const RunOutcome&) {};
   bool keeps_passed = false;
-  // A further condition for a failed run; its directory still exists.
-  std::function<bool(const RunSpec&, const Results&)> counts = [](const RunSpec&, const Results&) { return true; };
+  std::function<bool(const RunSpec&, const RunOutcome&)> counts{};  // a further condition for a failed run
 };
 
 // A run shows `failure` if is_same_failure() in results.h says so. nullopt: every failure counts.

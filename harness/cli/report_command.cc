@@ -67,7 +67,7 @@ int report_run(const std::string& path, bool json, const std::string& at) {
   HistoryDigest history;
   if (std::filesystem::exists(folder.history())) {
     for_each_event(folder, [&](const checker::Event& event) { history.observe(event); });
-    compare_with_passed_runs(results, history, folder, load_plan(folder.plan(), {}));
+    if (!results.failures.empty()) compare_with_passed_runs(results, history, folder, load_plan(folder.plan(), {}));
     write_reports(results, history, folder, moment);
   }
   const bool has_brief = write_brief(results, folder);

@@ -29,8 +29,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::chrono::seconds slow_failover(4);
-
 // Plain writes, or else the first workload that the target supports.
 workloads::WorkloadSpec calibration_workload(const Target& target) {
   workloads::WorkloadSpec workload = workloads::RegisterSpec{.read_share = 0, .cas_share = 0};
@@ -65,7 +63,6 @@ class Measurement {
     if (!session_.start()) throw std::runtime_error("a node crashed during startup");
     startup_ = since(began);
     has_started_ = true;
-    last_step_ = now();
     result.rate = measure_rate();
     result.startup = startup_;  // only now, since a cluster that never serves has not started
     warn_about_empty_data();
@@ -83,21 +80,14 @@ class Measurement {
   }
 
   // The faults so far, under load. In a replay any node may be the leader, so each fault outlasts a failover.
-  script::Script as_scenario(const Calibration& measured) {
-    script::Script steps{.settings = plan_,
-                         .description = "The load and the faults of a calibration",
-                         .has_load = true,
-                         .exploratory = true,
-                         .strict = false,
-                         .steps = steps_};
-    steps.settings.rate = measured.rate;
-    const Duration failover = measured.failover > 0s ? measured.failover : slow_failover;
-    for (script::Step& step : steps.steps) {
+  script::Script as_scenario(std::chrono::nanoseconds failover) {
+    const Duration rest = lap();
+    for (script::Step& step : steps_) {
       auto* fault = std::get_if<script::Inject>(&step.action);
-      if (fault != nullptr) fault->duration = fault->duration.value_or(since(last_step_)) + failover;
+      if (fault != nullptr) fault->duration = fault->duration.value_or(rest) + failover;
     }
-    steps.steps.push_back({script::Await{script::Elapsed{since(last_step_) + 2s}}});
-    return steps;
+    steps_.push_back({script::Await{script::Elapsed{rest + 2s}}});
+    return {.settings = plan_, .description = "A calibration", .has_load = true, .strict = false, .steps = steps_};
   }
 
  private:
@@ -122,15 +112,15 @@ class Measurement {
 
   Duration now() { return session_.recorder().now(); }
   Duration since(Duration began) { return std::chrono::ceil<std::chrono::milliseconds>(now() - began); }
+  Duration lap() { return since(std::exchange(last_step_, now())); }
 
   void inject(nemesis::Injector& injector, const nemesis::Fault& fault, const nemesis::Node& node) {
-    steps_.push_back({script::Await{script::Elapsed{since(std::exchange(last_step_, now()))}}});
+    steps_.push_back({script::Await{script::Elapsed{lap()}}});
     steps_.push_back({script::Inject{.fault = fault, .nodes = {node}}});
     injector.inject(steps_.size(), fault, {.nodes = {node}});
   }
-
   void heal(nemesis::Injector& injector) {
-    std::get<script::Inject>(steps_.back().action).duration = since(std::exchange(last_step_, now()));
+    std::get<script::Inject>(steps_.back().action).duration = lap();
     injector.heal(steps_.size());
   }
 
@@ -296,7 +286,7 @@ class Measurement {
 Calibration measure_target(const TargetFile& file, const std::filesystem::path& binary,
                            const std::vector<std::string>& hosts, const std::filesystem::path& directory) {
   // Until more is known the target counts as slow, which lengthens the timeouts that its file does not declare.
-  const TargetFile slow = with_calibration(file, {.startup = 12s, .failover = slow_failover});
+  const TargetFile slow = with_calibration(file, {.startup = 12s, .failover = 4s});
   Plan plan;
   plan.name = "calibration";
   plan.seed = 0;
@@ -332,9 +322,10 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
       os::log_warning("the calibration is incomplete (logs in {}): {}", as_typed(directory), error.what());
     }
     write_file(result_file, to_yaml(result));
-    if (!measurement) return 0;
-    const script::Script steps = measurement->as_scenario(result);
-    if (!measurement->stop()) return 0;
+    if (!measurement || !measurement->stop()) return 0;
+    script::Script steps = measurement->as_scenario(result.failover > 0s ? result.failover : 4s);
+    steps.settings.rate = result.rate;
+    steps.exploratory = true;
     measurement.reset();
     try {
       write_test(with_script({.target = slow, .build = binary}, steps), folder);

@@ -57,9 +57,8 @@ class ExactShrinker {
           run_.test.policy.checks_steps
               ? up_to_line(all, static_cast<std::uint64_t>(std::min(leads.last_ended, leads.failed_line - 1)))
               : up_to_time(all, std::chrono::ceil<std::chrono::milliseconds>(results.load_ended - results.load_began));
-      // One run decides, so a part that fails saves the run of all steps.
-      if (const Script part = follow_leads(prefix, leads, std::bind_front(&ExactShrinker::fails, this)); part != prefix)
-        return part;
+      const Script part = follow_leads(prefix, leads, std::bind_front(&ExactShrinker::fails, this));
+      if (part != prefix) return part;  // it has failed, which saves the run of all steps
       for (const Script& script : {prefix, all}) {
         if (attempt % 4 < 3 && script.steps.size() > 2 * prefix.steps.size()) continue;  // it costs far more
         if (fails(script, fmt::format("{} and seed {}", counted(script.steps.size(), "step"), *all.settings.seed)) ==
@@ -71,7 +70,6 @@ class ExactShrinker {
   }
 
   std::optional<bool> fails(const Script& candidate, const std::string& change) {
-    if (is_cut_short_) return std::nullopt;
     if (!keeps_preconditions(original_, candidate)) return false;
     const std::string text = to_yaml(candidate);
     if (digests_.contains(text)) return !digests_.at(text).empty();
@@ -88,7 +86,7 @@ class ExactShrinker {
     const std::optional<Test> test = candidate_of_steps(run_.test, candidate);
     if (!test) return "";
     const Tally tally =
-        trial_of_candidate(*test, {directory_, *run_.results}, {.batch = batch, .directory = scratch_.path()});
+        trial_of_candidate(*test, directory_, *run_.results, {.batch = batch, .directory = scratch_.path()});
     if (tally.harness_failures > 0) options_.report("a candidate ended with an error: " + tally.last_reason);
     return tally.rate.failed > 0 && passes_on_control(*test, options_)
                ? read_simulation(scratch_.path() / "1" / simulation_file).digest()

@@ -207,15 +207,12 @@ class Search {
     std::vector<int> rounds = rounds_of(best_);
     std::erase_if(rounds, [&](int line) { return line > leads.first_line; });
     const std::size_t size = best_.steps.size();
-    for (std::size_t count = 1; best_.steps.size() == size && (count < 2 * rounds.size() || count < 16); count *= 2) {
+    for (std::size_t count = 1; count < 2 * rounds.size(); count *= 2) {
       const int first = rounds[rounds.size() - std::min(count, rounds.size())];
-      if (count < 2 * rounds.size() &&
-          try_without([&](const Step& step) { return step.line < first || step.line > leads.last_line; }))
-        break;
-      if (count < 16) try_waiting_after(size * count / 16, leads.delay);
+      if (try_without([&](const Step& step) { return step.line < first || step.line > leads.last_line; })) break;
     }
-    for (const std::size_t eighths : {6U, 7U}) {
-      if (best_.steps.size() == size) try_waiting_after(size * eighths / 8, leads.delay);
+    for (const std::size_t sixteenths : {1U, 2U, 4U, 8U, 12U, 14U}) {
+      if (leads.delay.count() > 0 && best_.steps.size() == size) try_waiting_after(size * sixteenths / 16, leads.delay);
     }
     try_edit("only the faults that the experiments have not ruled out", [&](Script& script) {
       script = without_faults(script, [&](const Step& step) { return leads.unneeded_faults.contains(kind_of(step)); });
@@ -285,16 +282,14 @@ class Search {
     return 8 * candidate.steps.size() <= 7 * best_.steps.size() && try_smaller(candidate);
   }
 
-  // A failure that a timer triggers would otherwise need all later steps, just to pass the time. Without load, the wait
-  // costs little in the simulator.
+  // A failure that a timer triggers would otherwise need all later steps, just to pass the time.
   void try_waiting_after(std::size_t count, script::Duration delay) {
-    if (delay.count() == 0 || count == 0 || scheduled_duration(best_)) return;
+    if (std::ranges::all_of(std::span(best_.steps).first(count), [](auto& one) { return fault_kind_of(one).empty(); }))
+      return;
     Script candidate = up_to_line(best_, static_cast<std::uint64_t>(best_.steps[count - 1].line - 1));
-    if (std::ranges::all_of(candidate.steps, [](const Step& step) { return fault_kind_of(step).empty(); })) return;
-    drop_load(candidate);
+    drop_load(candidate);  // so that the wait costs little in the simulator
     candidate.steps.push_back({script::Await{script::Elapsed{delay}}, best_.steps.back().line + 1, final_wait});
-    if (candidate.steps.size() < best_.steps.size())
-      accept(candidate, fmt::format("the first {} and a wait", counted(count, "step")));
+    if (candidate.steps.size() < best_.steps.size()) accept(candidate, counted(count, "step") + " and a wait");
   }
 
   void remove_rounds() {

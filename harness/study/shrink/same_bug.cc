@@ -20,14 +20,13 @@ bool logs_other_lines(const RunFailure& found, const RunFailure& wanted, const P
 
 }  // namespace
 
-bool shows_same_bug(const FailedRun& candidate, const FailedRun& original) {
-  const Results &found = candidate.results, &wanted = original.results;
+bool shows_same_bug(const Results& found, const Results& wanted, const RunDirectory& original) {
   const RunFailure& first = first_failure(wanted);
   if (!is_same_failure(found, wanted)) return false;
   const RunFailure& own = *std::ranges::max_element(found.failures, {}, [&](const RunFailure& one) {
     return std::pair(one.family() == first.family(), one.anomaly == first.anomaly);
   });
-  if (logs_other_lines(own, first, passed_runs_near(original.directory.path(), wanted.target))) return false;
+  if (logs_other_lines(own, first, passed_runs_near(original.path(), wanted.target))) return false;
   if (own.circumstance && first.circumstance && own.circumstance != first.circumstance) return false;
   if (first.kind == FailureKind::outage)
     return !found.outage || !wanted.outage || found.outage->lagging.empty() == wanted.outage->lagging.empty();
@@ -37,13 +36,12 @@ bool shows_same_bug(const FailedRun& candidate, const FailedRun& original) {
   return own.anomaly == first.anomaly;
 }
 
-Tally trial_of_candidate(Test candidate, const FailedRun& original, TrialOptions options) {
-  candidate.policy.stops_at_crash |=
-      first_failure(original.results).kind == FailureKind::crash && original.results.failures.size() == 1;
-  options.counts = [&](const RunSpec& run, const Results& results) {
-    return shows_same_bug({RunDirectory(run.directory), results}, original);
+Tally trial_of_candidate(Test test, const RunDirectory& original, const Results& wanted, TrialOptions options) {
+  test.policy.stops_at_crash |= first_failure(wanted).kind == FailureKind::crash && wanted.failures.size() == 1;
+  options.counts = [&](const RunSpec&, const RunOutcome& outcome) {
+    return shows_same_bug(*outcome.results, wanted, original);
   };
-  return trial(candidate, std::nullopt, options);
+  return trial(test, std::nullopt, options);
 }
 
 }  // namespace ordeal::harness

@@ -8,15 +8,10 @@
 
 namespace ordeal::harness {
 
-struct FailedRun {
-  const RunDirectory& directory;  // still exists, with the logs of the nodes
-  const Results& results;
-};
-
 // Stricter than is_same_failure(): a search tries many tests, so it would drift to the bug that is easiest to trigger.
-bool shows_same_bug(const FailedRun& candidate, const FailedRun& original);
+bool shows_same_bug(const Results& found, const Results& wanted, const RunDirectory& original);
 
 // If the original is a crash, a run ends at its first crash.
-Tally trial_of_candidate(Test candidate, const FailedRun& original, TrialOptions options);
+Tally trial_of_candidate(Test test, const RunDirectory& original, const Results& wanted, TrialOptions options);
 
 }  // namespace ordeal::harness

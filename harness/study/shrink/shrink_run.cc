@@ -73,16 +73,9 @@ class Shrinker {
     is_simulated_ = false;
     end_of_simulation_ = Clock::time_point::max();
     all_runs_ = {};
-    passed_parts_.clear();
     if (best.rate.failed == 0 && !interrupted())
       options_.report("the simulator did not show the failure quickly; continuing in real time");
     return best;
-  }
-
-  // The simulator may go on looking for the failure as long as it has saved time.
-  void extend_simulation(std::chrono::nanoseconds saved) {
-    end_of_simulation_ =
-        std::max(end_of_simulation_, std::min(end_of_simulation_ + saved, start_ + options_.budget / 3));
   }
 
   Measured measure_in_real_time(const Measured& simulated) {
@@ -107,14 +100,10 @@ class Shrinker {
         const auto completed = options_.is_regression ? with_first_write(first.script, candidate) : candidate;
         return completed ? fails(*completed, change) : false;
       };
-      const Leads leads = is_part_ ? Leads{.unneeded_faults = leads_.unneeded_faults} : leads_;
-      if (script == first.script) script = follow_leads(script, leads, test);  // the others have other lines
+      if (script == first.script) script = follow_leads(script, leads_, test);  // the others have other lines
       minimize(make_candidate_ == candidate_of_steps ? make_cheaper(script, test) : script, test);
     };
-    if (first.rate.failed < first.rate.runs) passed_parts_.clear();  // two passes say little about a rare failure
-    const auto is_allowed = [&](const Script& one) {
-      return keeps_preconditions(first.script, one) && is_valid(one) && std::ranges::count(passed_parts_, one) == 0;
-    };
+    const auto is_allowed = [&](const Script& one) { return keeps_preconditions(first.script, one) && is_valid(one); };
     return RateSearch{.run = std::bind_front(&Shrinker::run, this),
                       .reduce = reduce,
                       .is_allowed = is_allowed,
@@ -155,32 +144,22 @@ class Shrinker {
     };
     const FaultEffects effects = fault_effects_in(directory_, run_.test.settings());
     const Script effective = options_.is_regression && !effects.suffice ? with_only_faults(all, effects.kinds) : all;
-    Measured found = reproduce_part(effective);
-    is_part_ = found.rate.failed > 0;
-    if (is_part_) return found;
-    found = attempt(effective, effective == all ? runs_to_reproduce : runs_to_reproduce / 3);
+    Measured found;
+    // The largest cuts come first. They must fail twice in a few runs, since the rate of all steps is not known yet.
+    follow_leads(effective, leads_, [&](const Script& steps, const std::string& what) -> std::optional<bool> {
+      if (found.rate.failed > 0 || needs_faults_ || time_is_up()) return std::nullopt;
+      const std::optional<Script> part = options_.is_regression ? with_first_write(all, steps) : steps;
+      if (!part || 2 * part->steps.size() > all.steps.size() || !keeps_preconditions(all, *part)) return false;
+      const Measured few = run(*part, 4, [](const Rate& rate) { return rate.failed > 1 || rate == Rate{0, 2}; });
+      if (report(few.rate.failed > 1, what) && !few.has_idle_faults && passes_control(*part)) found = few;
+      return false;
+    });
+    if (found.rate.failed == 0) found = attempt(effective, runs_to_reproduce / (effective == all ? 1 : 3));
     if (found.rate.failed == 0 && effective != all) found = attempt(all, runs_to_reproduce);
     // A rare failure needs many runs, which are cheaper with only the steps around it.
     follow_leads(all, leads_, [&](const Script& part, const std::string&) -> std::optional<bool> {
       if (found.rate.failed > 0 || needs_faults_ || time_is_up()) return std::nullopt;
       found = attempt(part, runs_to_reproduce * (all.steps.size() + 10) / (part.steps.size() + 10));
-      return false;
-    });
-    return found;
-  }
-
-  // The recorded run has shown that all steps can fail, so the budget goes to the largest cuts first. A part must fail
-  // twice, since the rate of the whole is not known yet.
-  Measured reproduce_part(const Script& all) {
-    Measured found;
-    follow_leads(all, leads_, [&](const Script& steps, const std::string& what) -> std::optional<bool> {
-      if (found.rate.failed > 0 || needs_faults_ || time_is_up()) return std::nullopt;
-      const std::optional<Script> part = options_.is_regression ? with_first_write(all, steps) : steps;
-      if (!part || 2 * part->steps.size() > all.steps.size() || !keeps_preconditions(all, *part)) return false;
-      const Measured tried =
-          run(*part, 4, [](const Rate& rate) { return rate.failed > 1 || rate.runs > 2 * rate.failed + 1; });
-      if (tried.rate == Rate{0, 2}) passed_parts_.push_back(*part);
-      if (report(tried.rate.failed > 1, what) && !tried.has_idle_faults && passes_control(*part)) found = tried;
       return false;
     });
     return found;
@@ -237,7 +216,6 @@ class Shrinker {
     const auto record = [&](const RunSpec& spec, const RunOutcome& outcome) {
       has_run_ |= !tries_simulator();
       if (outcome.results) is_slower_than_real_time_ = outcome.cpu > outcome.results->ended + std::chrono::seconds(2);
-      if (outcome.results && tries_simulator()) extend_simulation(outcome.results->ended - outcome.cpu);
       if (outcome.status != RunStatus::failed) return;
       if (options_.is_regression && !fault_effects_in(RunDirectory(spec.directory), test->settings()).suffice) ++idle;
       const auto load = outcome.results->load_ended - outcome.results->load_began;
@@ -245,7 +223,7 @@ class Shrinker {
     };
     const ScratchDirectory scratch(options_.directory);
     const Tally tally =
-        trial_of_candidate(*test, {directory_, *run_.results},
+        trial_of_candidate(*test, directory_, *run_.results,
                            {.batch = batch_,
                             .directory = scratch.path(),
                             .times = times,
@@ -326,10 +304,8 @@ class Shrinker {
   MakeCandidate make_candidate_ = candidate_of_steps;
   bool is_simulated_ = run_.test.clock.is_simulated;
   bool has_run_ = false, is_slower_than_real_time_ = false, has_failed_control_ = false, needs_faults_ = false;
-  bool is_part_ = false;  // the search starts from reproduce_part()
   std::size_t steps_before_ = 0;
   Rate all_runs_;
-  std::vector<Script> passed_parts_;
   std::uint64_t seeds_used_ = 0;             // no seed is used twice, or the search would adapt the script to it
   std::chrono::seconds slowest_failure_{0};  // of the last batch, from the start of the load
 };

@@ -1,5 +1,4 @@
 #include "harness/study/shrink/shrink_run.h"
-#include "harness/study/shrink/same_bug.h"
 #include "harness/study/shrink/shrink_rules.h"
 
 #include <gmock/gmock.h>
@@ -7,6 +6,7 @@
 
 #include "harness/record/directory/scratch_directory.h"
 #include "harness/record/testing/temporary_directory.h"
+#include "harness/study/shrink/same_bug.h"
 #include "harness/verdict/diagnosis/passed_runs.h"
 
 namespace ordeal::harness {
@@ -36,7 +36,7 @@ Results failed_with(const std::vector<std::string>& fingerprints) {
 
 bool is_same_bug(const Results& candidate, const Results& original) {
   const RunDirectory directory("/nonexistent");
-  return shows_same_bug({directory, candidate}, {directory, original});
+  return shows_same_bug(candidate, original, directory);
 }
 
 TEST(ShowsSameBug, RejectsOtherUnusualLinesOrAnotherCircumstance) {
@@ -51,7 +51,7 @@ TEST(ShowsSameBug, RejectsOtherUnusualLinesOrAnotherCircumstance) {
     return results;
   };
   const Results original = after({"by chance", "cause"}, Circumstance::follower);
-  const auto is_accepted = [&](const Results& one) { return shows_same_bug({directory, one}, {directory, original}); };
+  const auto is_accepted = [&](const Results& one) { return shows_same_bug(one, original, directory); };
   EXPECT_TRUE(is_accepted(after({"cause"})));
   EXPECT_TRUE(is_accepted(after({"routine"}, Circumstance::follower)));
   EXPECT_FALSE(is_accepted(after({"other cause"})));
@@ -88,7 +88,7 @@ TEST(TrialOfCandidate, EndsARunAtItsFirstCrashOnlyIfThatIsAllThatItLooksFor) {
   const auto stops = [&](const std::vector<std::string>& fingerprints) {
     std::optional<bool> stopped;
     const auto note = [&](const RunSpec& run, const RunOutcome&) { stopped = run.test.policy.stops_at_crash; };
-    trial_of_candidate({}, {RunDirectory("/nonexistent"), failed_with(fingerprints)},
+    trial_of_candidate({}, RunDirectory("/nonexistent"), failed_with(fingerprints),
                        {.batch = {.program = "/bin/true"}, .directory = scratch.path(), .finished = note});
     return stopped.value();
   };

@@ -171,7 +171,6 @@ void diagnose(Results& results, const HistoryDigest& digest, const RunDirectory&
 
 void compare_with_passed_runs(Results& results, const HistoryDigest& digest, const RunDirectory& folder,
                               const Plan& plan) {
-  if (results.failures.empty()) return;
   const PassedRuns passed = passed_runs_near(folder.path(), results.target);
   if (passed.runs * 2 < first_failure(results).compared_with) return;  // the run was moved out of its store
   const LogTiming timing = log_timing_of(results, digest, folder);
