@@ -116,7 +116,7 @@ constexpr const char* migrations[] = {
        CREATE INDEX run_by_outcome ON run (campaign, outcome);
        CREATE INDEX run_by_age ON run (campaign, kept, started);)",
     R"(ALTER TABLE known ADD COLUMN log TEXT NOT NULL DEFAULT '';
-       CREATE TABLE bug (name, id, target, first_seen, promises, lines, runs, campaign, PRIMARY KEY (name, id));)",
+       CREATE TABLE bug (name, id, target, first_seen, guarantees, lines, runs, campaign, PRIMARY KEY (name, id));)",
 };
 constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
 
@@ -349,18 +349,18 @@ std::vector<Problem> CampaignIndex::problems(std::int64_t campaign) {
 void CampaignIndex::record_bug(const CampaignRow& campaign, const RecordedBug& bug) {
   database_.run(
       "INSERT INTO bug VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) "
-      "ON CONFLICT DO UPDATE SET promises = ?5, lines = ?6, runs = ?7 WHERE ?7 >= runs",
-      campaign.name, bug.id, bug.target, bug.first_seen, to_json_line(bug.promises), to_json_line(bug.lines), bug.runs,
-      campaign.id);
+      "ON CONFLICT DO UPDATE SET guarantees = ?5, lines = ?6, runs = ?7 WHERE ?7 >= runs",
+      campaign.name, bug.id, bug.target, bug.first_seen, to_json_line(bug.guarantees), to_json_line(bug.lines),
+      bug.runs, campaign.id);
 }
 
 std::vector<RecordedBug> CampaignIndex::recorded_bugs(const std::string& campaign_name) {
   Statement rows = database_.prepare(
-      "SELECT id, target, first_seen, promises, lines, runs, campaign FROM bug WHERE name = ?", campaign_name);
+      "SELECT id, target, first_seen, guarantees, lines, runs, campaign FROM bug WHERE name = ?", campaign_name);
   std::vector<RecordedBug> bugs;
-  std::string promises, lines;
-  for (RecordedBug bug; rows.next(bug.id, bug.target, bug.first_seen, promises, lines, bug.runs, bug.campaign);) {
-    bug.promises = from_json<std::vector<std::string>>(promises, {database_.file()});
+  std::string guarantees, lines;
+  for (RecordedBug bug; rows.next(bug.id, bug.target, bug.first_seen, guarantees, lines, bug.runs, bug.campaign);) {
+    bug.guarantees = from_json<std::vector<std::string>>(guarantees, {database_.file()});
     bug.lines = from_json<std::vector<std::string>>(lines, {database_.file()});
     bugs.push_back(bug);
   }

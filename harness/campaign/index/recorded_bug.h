@@ -11,8 +11,8 @@ namespace ordeal::harness {
 // See FailureGroup for the members.
 struct RecordedBug {
   std::string id{}, target{}, first_seen{};
-  std::vector<std::string> promises{}, lines{};
-  std::uint64_t runs = 0;     // on which `promises` and `lines` rest
+  std::vector<std::string> guarantees{}, lines{};
+  std::uint64_t runs = 0;     // on which `guarantees` and `lines` rest
   std::int64_t campaign = 0;  // the first that has recorded it
 };
 

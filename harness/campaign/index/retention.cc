@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "harness/verdict/diagnosis/broken_promise.h"
+#include "harness/verdict/diagnosis/broken_guarantee.h"
 
 namespace ordeal::harness {
 namespace {
@@ -19,7 +19,7 @@ std::string retention_key(const RunRow& run) {
       return !trait.file.empty() && trait.passed_runs == 0 && std::ranges::count(failure.uncommon, trait.text) > 0;
     };
     const auto line = std::find_if(failure.unusual.rbegin(), failure.unusual.rend(), is_telling);
-    key += failure.fingerprint + broken_promise(failure).variant + (line == failure.unusual.rend() ? "" : line->text);
+    key += failure.fingerprint + broken_guarantee(failure).variant + (line == failure.unusual.rend() ? "" : line->text);
   }
   return key;
 }

@@ -18,15 +18,15 @@ std::size_t count_common(const std::vector<std::string>& a, const std::vector<st
 
 // 0: they are different bugs.
 std::size_t likeness(const RecordedBug& a, const RecordedBug& b) {
-  const std::size_t promises = count_common(a.promises, b.promises), lines = count_common(a.lines, b.lines);
-  if (a.target != b.target || promises == 0 || lines * 2 < std::min(a.lines.size(), b.lines.size())) return 0;
-  return 4 * lines + 2 * promises + (a.lines.empty() == b.lines.empty() ? 1 : 0);
+  const std::size_t guarantees = count_common(a.guarantees, b.guarantees), lines = count_common(a.lines, b.lines);
+  if (a.target != b.target || guarantees == 0 || lines * 2 < std::min(a.lines.size(), b.lines.size())) return 0;
+  return 4 * lines + 2 * guarantees + (a.lines.empty() == b.lines.empty() ? 1 : 0);
 }
 
 }  // namespace
 
 RecordedBug record_of(const FailureGroup& group) {
-  return {group.id,    group.runs.front().target, group.first_seen, {group.promises.begin(), group.promises.end()},
+  return {group.id,    group.runs.front().target, group.first_seen, {group.guarantees.begin(), group.guarantees.end()},
           group.lines, group.run_count()};
 }
 

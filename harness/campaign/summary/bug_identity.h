@@ -1,8 +1,8 @@
 // Gives each group of failures an id that stays the same from one campaign to the next. Pure; any thread.
 //
-// A new id is a hash of the target, the broken promise and the telltale line, so shards and separate stores mostly
+// A new id is a hash of the target, the broken guarantee and the telltale line, so shards and separate stores mostly
 // agree on it. Which symptoms and lines a short campaign sees varies, however. A group therefore inherits the id of a
-// recorded bug with which it shares a promise, unless both have unusual lines and these differ.
+// recorded bug with which it shares a guarantee, unless both have unusual lines and these differ.
 
 #pragma once
 

@@ -10,7 +10,7 @@
 
 #include "harness/campaign/summary/shared_traits.h"
 #include "harness/text/quantities.h"
-#include "harness/verdict/diagnosis/broken_promise.h"
+#include "harness/verdict/diagnosis/broken_guarantee.h"
 
 namespace ordeal::harness {
 namespace {
@@ -18,16 +18,16 @@ namespace {
 using RunNumbers = std::set<std::uint64_t>;
 
 struct Cluster {
-  BrokenPromise promise{};
+  BrokenGuarantee guarantee{};
   std::vector<RunRow> rows{};
-  std::set<std::string> promises{};
+  std::set<std::string> guarantees{};
   std::vector<std::string> reasons{};
   std::string telltale{};
-  bool is_part = false;  // of the runs with this promise
+  bool is_part = false;  // of the runs with this guarantee
 };
 
-std::string full_name(const BrokenPromise& promise) {
-  return promise.variant.empty() ? promise.name : promise.name + "/" + promise.variant;
+std::string full_name(const BrokenGuarantee& guarantee) {
+  return guarantee.variant.empty() ? guarantee.name : guarantee.name + "/" + guarantee.variant;
 }
 
 std::uint64_t count_runs(const std::vector<RunRow>& rows) {
@@ -52,17 +52,17 @@ RunRow row_of_failure(RunRow row, std::size_t at) {
 class Grouping {
  public:
   void add_run(const std::vector<RunRow>& rows) {
-    std::vector<BrokenPromise> promises;
-    std::optional<BrokenPromise> nearest;  // of the inconsistencies
+    std::vector<BrokenGuarantee> guarantees;
+    std::optional<BrokenGuarantee> nearest;  // of the inconsistencies
     for (const RunRow& row : rows) {
-      const BrokenPromise& promise = promises.emplace_back(broken_promise(row.failures.front()));
-      shown_[full_name(promise)].insert(row.number);
-      if (is_inconsistency(row) && (!nearest || promise.distance < nearest->distance)) nearest = promise;
+      const BrokenGuarantee& guarantee = guarantees.emplace_back(broken_guarantee(row.failures.front()));
+      shown_[full_name(guarantee)].insert(row.number);
+      if (is_inconsistency(row) && (!nearest || guarantee.distance < nearest->distance)) nearest = guarantee;
     }
     for (std::size_t at = 0; at < rows.size(); ++at) {
-      const BrokenPromise& promise = is_inconsistency(rows[at]) ? *nearest : promises[at];
-      const std::string name = full_name(promise);
-      by_promise_.try_emplace(name, Cluster{.promise = promise, .promises = {name}})
+      const BrokenGuarantee& guarantee = is_inconsistency(rows[at]) ? *nearest : guarantees[at];
+      const std::string name = full_name(guarantee);
+      by_guarantee_.try_emplace(name, Cluster{.guarantee = guarantee, .guarantees = {name}})
           .first->second.rows.push_back(rows[at]);
     }
     ++failed_;
@@ -70,11 +70,11 @@ class Grouping {
 
   std::vector<Cluster> clusters(const PassedRuns& passed) && {
     std::vector<Cluster> all;
-    for (auto& [name, cluster] : by_promise_) {
+    for (auto& [name, cluster] : by_guarantee_) {
       const std::vector<std::string> common = lines_of_all(cluster.rows, passed);
       std::vector<std::vector<RunRow>> parts = split_by_evidence(std::move(cluster.rows), passed);
       for (std::vector<RunRow>& rows : parts) {
-        Cluster& part = all.emplace_back(Cluster{.promise = cluster.promise, .promises = cluster.promises});
+        Cluster& part = all.emplace_back(Cluster{.guarantee = cluster.guarantee, .guarantees = cluster.guarantees});
         part.is_part = parts.size() > 1;
         for (const std::string& line : lines_of_all(rows, passed)) {
           if (!part.is_part || std::ranges::count(common, line) == 0) part.telltale = line;
@@ -95,8 +95,8 @@ class Grouping {
       }
       larger->rows.insert(larger->rows.end(), cluster.rows.begin(), cluster.rows.end());
       if (larger->telltale != cluster.telltale) larger->telltale.clear();
-      larger->promises.insert(full_name(cluster.promise));
-      larger->reasons.push_back(fmt::format("“{}” is included, because {}.", cluster.promise.title, reason));
+      larger->guarantees.insert(full_name(cluster.guarantee));
+      larger->reasons.push_back(fmt::format("“{}” is included, because {}.", cluster.guarantee.title, reason));
     }
     return joined;
   }
@@ -109,23 +109,23 @@ class Grouping {
 
   // Empty: they stay apart.
   std::string reason_to_join(const Cluster& small, const Cluster& large, std::uint64_t all_runs) const {
-    if (large.promises.contains(full_name(small.promise))) return "";  // they were split
+    if (large.guarantees.contains(full_name(small.guarantee))) return "";  // they were split
     if (!small.telltale.empty() && small.telltale == large.telltale) return "its runs logged the same unusual line";
     if (small.is_part || large.is_part) return "";
-    std::vector<const BrokenPromise*> siblings;
-    for (const auto& [name, other] : by_promise_) {
-      if (other.promise.name == small.promise.name && other.promise.variant != small.promise.variant)
-        siblings.push_back(&other.promise);
-      if (!small.promise.variant.empty() && other.promise.variant == small.promise.variant &&
-          large.promises.contains(name))
+    std::vector<const BrokenGuarantee*> siblings;
+    for (const auto& [name, other] : by_guarantee_) {
+      if (other.guarantee.name == small.guarantee.name && other.guarantee.variant != small.guarantee.variant)
+        siblings.push_back(&other.guarantee);
+      if (!small.guarantee.variant.empty() && other.guarantee.variant == small.guarantee.variant &&
+          large.guarantees.contains(name))
         return "the circumstance is the same";
     }
-    if (siblings.size() == 1 && (small.promise.variant.empty() || siblings[0]->variant.empty()) &&
-        large.promises.contains(full_name(*siblings[0])))
+    if (siblings.size() == 1 && (small.guarantee.variant.empty() || siblings[0]->variant.empty()) &&
+        large.guarantees.contains(full_name(*siblings[0])))
       return "it is the same failure, and its circumstance is not observed in every run";
     RunNumbers of_large;
-    for (const std::string& name : large.promises) of_large.insert(shown_.at(name).begin(), shown_.at(name).end());
-    const RunNumbers& of_small = shown_.at(full_name(small.promise));
+    for (const std::string& name : large.guarantees) of_large.insert(shown_.at(name).begin(), shown_.at(name).end());
+    const RunNumbers& of_small = shown_.at(full_name(small.guarantee));
     const auto both = static_cast<std::uint64_t>(
         std::ranges::count_if(of_small, [&](std::uint64_t run) { return of_large.contains(run); }));
     // A bug that fails most runs accompanies any other.
@@ -134,24 +134,24 @@ class Grouping {
     return fmt::format("{} show both", counted(both, "run"));
   }
 
-  std::map<std::string, Cluster> by_promise_;
-  std::map<std::string, RunNumbers> shown_;  // by promise, also where another one was nearer to the cause
+  std::map<std::string, Cluster> by_guarantee_;
+  std::map<std::string, RunNumbers> shown_;  // by guarantee, also where another one was nearer to the cause
   std::uint64_t failed_ = 0;
 };
 
 FailureGroup group_of(Cluster cluster, const KnownFailure* entry, const PassedRuns& passed) {
   std::ranges::stable_sort(cluster.rows, {}, [&](const RunRow& run) {
-    const bool is_typical = full_name(broken_promise(run.failures.front())) == full_name(cluster.promise);
+    const bool is_typical = full_name(broken_guarantee(run.failures.front())) == full_name(cluster.guarantee);
     return std::tuple(run.is_further_failure, run.cause.needs.empty(), !is_shrunk(run), -static_cast<int>(run.kept),
                       !is_typical, run.bytes);
   });
   FailureGroup group{.fingerprint = cluster.rows.front().fingerprint,
                      .is_known = entry != nullptr,
                      .link = entry != nullptr ? entry->link : "",
-                     .name = full_name(cluster.promise),
-                     .title = cluster.promise.title,
+                     .name = full_name(cluster.guarantee),
+                     .title = cluster.guarantee.title,
                      .first_seen = std::ranges::min_element(cluster.rows, {}, &RunRow::started)->started,
-                     .promises = std::move(cluster.promises),
+                     .guarantees = std::move(cluster.guarantees),
                      .reasons = std::move(cluster.reasons),
                      .shared = shared_traits(cluster.rows, passed),
                      .lines = lines_of_all(cluster.rows, passed),

@@ -1,8 +1,8 @@
 // Groups the failed runs of a campaign by bug. No verdict or exit code depends on the groups. Pure; any thread.
 //
-// Failures start in one group if they break the same promise under the same circumstance (broken_promise.h). A group is
-// then split if its runs logged different unusual lines, or lack a fault that an experiment has shown to be needed.
-// Groups are joined if they share their unusual line, or if the same runs keep showing both.
+// Failures start in one group if they break the same guarantee under the same circumstance (broken_guarantee.h). A
+// group is then split if its runs logged different unusual lines, or lack a fault that an experiment has shown to be
+// needed. Groups are joined if they share their unusual line, or if the same runs keep showing both.
 //
 //   run  failures                       unusual lines       group
 //   1    crash: fatal exit              listener stopped    A
@@ -44,7 +44,7 @@ struct FailureGroup {
   std::string bisect{};      // the command that finds the commit (regressions.h); empty: there is none
   std::string id{}, title{};
   std::string first_seen{};            // UTC, ISO 8601
-  std::set<std::string> promises{};    // `name`, and those of the groups that have joined
+  std::set<std::string> guarantees{};  // `name`, and those of the groups that have joined
   std::vector<std::string> reasons{};  // why the runs belong together, as sentences
   std::vector<SharedTrait> shared{};   // by time
   std::vector<std::string> lines{};    // the unusual log templates that all runs have, by time

@@ -70,7 +70,7 @@ TEST(FailureGroups, HoldTheRunsOfOneBugInAnyOrder) {
     Partition expected;
   } cases[] = {
       {"the last fault is ignored", {{{"set/lost"}}, {{"set/lost"}, {}, {}, {"pause"}}, {{"liveness"}}}, {{1, 2}, {3}}},
-      {"any check may notice a promise",
+      {"any check may notice a guarantee",
        {{{"set/lost"}}, {{"linearizable/lost-write"}}, {{"counter/applied-twice"}}, {{"queue/duplicate"}}},
        {{1, 2}, {3, 4}}},
       {"the inconsistencies of a run are one", {{{"set/lost", diverged}}, {{diverged}}}, {{1, 2}}},

@@ -1,7 +1,7 @@
-// Says which promise a failure breaks, whichever check has noticed it. Pure; any thread.
+// Determines which guarantee a failure breaks, whichever check has noticed it. Pure; any thread.
 //
 // The workload of a run decides which check sees a bug: a request that is applied twice is `counter/applied-twice` in
-// one run and `queue/duplicate` in the next. Both break one promise.
+// one run and `queue/duplicate` in the next. Both break one guarantee.
 
 #pragma once
 
@@ -11,13 +11,13 @@
 
 namespace ordeal::harness {
 
-struct BrokenPromise {
+struct BrokenGuarantee {
   std::string name{};     // "stale-read"; the symptom if no other check sees the same
   std::string variant{};  // the circumstance: "deposed-leader"; empty: none was observed
   std::string title{};    // of both
   int distance = 0;       // from the cause; of the inconsistencies of one run, the nearest explains the others
 };
 
-BrokenPromise broken_promise(const RunFailure& failure);
+BrokenGuarantee broken_guarantee(const RunFailure& failure);
 
 }  // namespace ordeal::harness

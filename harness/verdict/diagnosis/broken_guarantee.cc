@@ -1,4 +1,4 @@
-#include "harness/verdict/diagnosis/broken_promise.h"
+#include "harness/verdict/diagnosis/broken_guarantee.h"
 
 #include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
@@ -8,14 +8,14 @@
 namespace ordeal::harness {
 namespace {
 
-BrokenPromise promise_by_anomaly(const RunFailure& failure) {
+BrokenGuarantee guarantee_by_anomaly(const RunFailure& failure) {
   using checker::CheckKind;
   const auto is_any = [&](std::initializer_list<std::string_view> anomalies) {
     return failure.kind == FailureKind::inconsistency && std::ranges::count(anomalies, failure.anomaly) > 0;
   };
   const auto own = [&](const std::string& subject, int distance) {
     const std::string words = boost::replace_all_copy(failure.anomaly, "-", " ");
-    return BrokenPromise{failure.symptom, "", words.empty() ? subject : subject + ": " + words, distance};
+    return BrokenGuarantee{failure.symptom, "", words.empty() ? subject : subject + ": " + words, distance};
   };
   if (failure.is_of(CheckKind::raft)) return own("A rule of Raft is broken", 0);
   if (failure.kind == FailureKind::crash) return own("A node crashes", 0);
@@ -34,11 +34,11 @@ BrokenPromise promise_by_anomaly(const RunFailure& failure) {
 
 }  // namespace
 
-BrokenPromise broken_promise(const RunFailure& failure) {
-  const BrokenPromise plain = promise_by_anomaly(failure);
+BrokenGuarantee broken_guarantee(const RunFailure& failure) {
+  const BrokenGuarantee plain = guarantee_by_anomaly(failure);
   if (!failure.circumstance) return plain;
   const auto variant = [&](const char* name, const char* title) {
-    return BrokenPromise{plain.name, name, title, plain.distance};
+    return BrokenGuarantee{plain.name, name, title, plain.distance};
   };
   switch (*failure.circumstance) {
     case Circumstance::isolated_write:
