@@ -67,7 +67,7 @@ exec """))
                          {"listener": (first["listener"]["id"], "recurring"),
                           "snapshot": (first["snapshot"]["id"], "known")})
         self.bugs(0, [{"failure": "log-alarms/*"}], says="covers runs that look like 2 different bugs")
-        self.simulate(1, self.tests[0], says=r"Unusual: .*the listener stopped")
+        self.expect_report(1, self.tests[0], says=r"Unusual: .*the listener stopped.* brief .*brief.txt")
 
 
 class KnownFailures(Findings):
@@ -143,7 +143,7 @@ class KnownFailures(Findings):
                     (self.root / "server").chmod(0o755)
                     test = self.plan(5, *faults, workload={"name": workload, "read": "local"})
                     self.campaign_that_knows(code, test, known, "status/*", "raft/*",
-                                             says=f"new `{loss}" if code else "1 known")
+                                             says=f"(new|recurring) `{loss}" if code else "1 known")
 
     def test_a_known_alarm_does_not_make_up_for_a_test_that_did_not_work(self):
         self.target(**{"log-alarms": ["slow apply"]})

@@ -22,14 +22,21 @@ RunRow run(const std::string& started) {
 }
 
 TEST(Pages, ShowTextsOfTargetsAsText) {
-  const RunRow one = run("2026-12-24T09:00:00Z");
+  RunRow one = run("2026-12-24T09:00:00Z");
   const StoreEntry entry{.name = hostile, .is_folder = false, .size = 1};
   const CampaignSummary campaign{
       .campaign = {.id = 1, .name = hostile, .folder = hostile}, .failed = 1, .builds = {{hostile, hostile, hostile}}};
   const ActiveRun playing{.folder = hostile, .last_lines = hostile};
   const RunFilter filter{.campaign = 1, .verdict = hostile, .plan = hostile, .build = hostile, .failure = hostile};
   CampaignSummary night{.campaign = campaign.campaign};
-  night.failures.push_back({.fingerprint = hostile, .runs = {one}, .name = hostile});
+  one.failures = {{.fingerprint = hostile}};
+  night.failures.push_back({.fingerprint = hostile,
+                            .runs = {one},
+                            .id = hostile,
+                            .title = hostile,
+                            .reasons = {hostile},
+                            .shared = {{hostile}},
+                            .telltale = hostile});
   for (const std::string& page :
        {overview_page({playing}, {campaign}, {one}, {{hostile, night.failures}}),
         runs_page({.filter = filter,

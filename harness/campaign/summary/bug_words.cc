@@ -12,7 +12,7 @@
 namespace ordeal::harness {
 
 std::string rate_words(const FailureGroup& group, const CampaignSummary& campaign) {
-  const auto all = static_cast<std::uint64_t>(campaign.passed + campaign.failed);
+  const auto all = static_cast<std::uint64_t>(campaign.passed) + static_cast<std::uint64_t>(campaign.failed);
   return fmt::format("{} of {} ({:.3g}%)", grouped(group.run_count()), counted(all, "conclusive run"),
                      100.0 * static_cast<double>(group.run_count()) / static_cast<double>(all));
 }
@@ -24,9 +24,12 @@ std::vector<std::string> evidence_words(const FailureGroup& group) {
                                     counted(group.run_count(), "failed run"), grouped(trait.passed_runs),
                                     counted(group.compared_with, "passed run")));
   }
-  if (sentences.empty() && group.run_count() > 1) {
+  if (group.compared_with < fewest_passed_runs) {
+    sentences.emplace_back("Too few runs have passed to tell what is unusual.");
+  } else if (sentences.empty() && group.run_count() > 1) {
     sentences.emplace_back(
-        "These runs share only the kind of failure. No log line or event sets them apart from the passed runs.");
+        "These runs share only the kind of failure. No log line or event sets most of them apart from the passed "
+        "runs.");
   }
   sentences.insert(sentences.end(), group.reasons.begin(), group.reasons.end());
   return sentences;

@@ -82,26 +82,35 @@ class Grouping {
         part.rows = std::move(rows);
       }
     }
+    for (std::size_t before = 0; before != all.size();) {
+      before = all.size();
+      all = join_once(std::move(all), passed.runs + failed_);
+    }
+    return all;
+  }
+
+ private:
+  std::vector<Cluster> join_once(std::vector<Cluster> all, std::uint64_t all_runs) const {
     std::ranges::stable_sort(all, std::greater(), [](const Cluster& one) { return count_runs(one.rows); });
     std::vector<Cluster> joined;
-    for (const Cluster& cluster : all) {
+    for (Cluster& cluster : all) {
       std::string reason;
-      const auto larger = std::ranges::find_if(joined, [&](const Cluster& other) {
-        return !(reason = reason_to_join(cluster, other, passed.runs + failed_)).empty();
-      });
+      const auto larger = std::ranges::find_if(
+          joined, [&](const Cluster& other) { return !(reason = reason_to_join(cluster, other, all_runs)).empty(); });
       if (larger == joined.end()) {
-        joined.push_back(cluster);
+        joined.push_back(std::move(cluster));
         continue;
       }
-      larger->rows.insert(larger->rows.end(), cluster.rows.begin(), cluster.rows.end());
+      std::ranges::move(cluster.rows, std::back_inserter(larger->rows));
       if (larger->telltale != cluster.telltale) larger->telltale.clear();
-      larger->guarantees.insert(full_name(cluster.guarantee));
-      larger->reasons.push_back(fmt::format("“{}” is included, because {}.", cluster.guarantee.title, reason));
+      larger->guarantees.merge(cluster.guarantees);
+      if (cluster.guarantee.title != larger->guarantee.title)
+        larger->reasons.push_back(fmt::format("“{}” is included, because {}.", cluster.guarantee.title, reason));
+      std::ranges::move(cluster.reasons, std::back_inserter(larger->reasons));
     }
     return joined;
   }
 
- private:
   static bool is_inconsistency(const RunRow& row) {
     const FailureKind kind = row.failures.front().kind;
     return kind == FailureKind::inconsistency || kind == FailureKind::states_differ;
@@ -112,9 +121,11 @@ class Grouping {
     if (large.guarantees.contains(full_name(small.guarantee))) return "";  // they were split
     if (!small.telltale.empty() && small.telltale == large.telltale) return "its runs logged the same unusual line";
     if (small.is_part || large.is_part) return "";
+    if (small.guarantee.may_be_chance && large.guarantees.contains(small.guarantee.name))
+      return "the same failure also occurs without that circumstance";
     std::vector<const BrokenGuarantee*> siblings;
     for (const auto& [name, other] : by_guarantee_) {
-      if (other.guarantee.name == small.guarantee.name && other.guarantee.variant != small.guarantee.variant)
+      if (other.guarantee.name == small.guarantee.name && !small.guarantees.contains(name))
         siblings.push_back(&other.guarantee);
       if (!small.guarantee.variant.empty() && other.guarantee.variant == small.guarantee.variant &&
           large.guarantees.contains(name))
@@ -123,14 +134,16 @@ class Grouping {
     if (siblings.size() == 1 && (small.guarantee.variant.empty() || siblings[0]->variant.empty()) &&
         large.guarantees.contains(full_name(*siblings[0])))
       return "it is the same failure, and its circumstance is not observed in every run";
-    RunNumbers of_large;
-    for (const std::string& name : large.guarantees) of_large.insert(shown_.at(name).begin(), shown_.at(name).end());
+    // Only its main failure counts, since a rare symptom would otherwise be a bridge to every bug that has it too.
+    const RunNumbers& of_large = shown_.at(full_name(large.guarantee));
     const RunNumbers& of_small = shown_.at(full_name(small.guarantee));
     const auto both = static_cast<std::uint64_t>(
         std::ranges::count_if(of_small, [&](std::uint64_t run) { return of_large.contains(run); }));
     // A bug that fails most runs accompanies any other.
     const double chance = std::pow(static_cast<double>(of_large.size()) / static_cast<double>(all_runs), both);
-    if (both < 2 || both * 2 < std::min(of_small.size(), of_large.size()) || chance > 0.1) return "";
+    if (both < 2 || both * 2 < std::min(of_small.size(), of_large.size()) ||
+        both * 10 < std::max(of_small.size(), of_large.size()) || chance > 0.1)
+      return "";
     return fmt::format("{} show both", counted(both, "run"));
   }
 

@@ -20,7 +20,8 @@ void add_crash(CampaignSummary& night) {
 }
 
 void add_failure(CampaignSummary& night, bool is_known) {
-  night.failures.push_back({.fingerprint = "exits/x", .runs = {RunRow{}}, .is_known = is_known});
+  night.failures.push_back(
+      {.fingerprint = "exits/x", .runs = {RunRow{.failures = {{"exits/x"}}}}, .is_known = is_known});
   ++night.failed;
 }
 

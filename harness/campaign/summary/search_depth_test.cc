@@ -65,7 +65,7 @@ TEST(SearchDepth, TellsWhatNeverHappenedFromWhatTheTargetCannotShow) {
   EXPECT_EQ(times["snapshots"], std::nullopt);
   EXPECT_THAT(unreached_points(night),
               testing::AllOf(testing::Contains(HasSubstr("its log (not reached in any run)")),
-                             testing::Contains(HasSubstr("snapshot (unknown: no run observed status.log_base)")),
+                             testing::Contains(HasSubstr("its former end (unknown: no run observed status.log_base)")),
                              testing::Not(testing::Contains(HasSubstr("was elected")))));
 }
 

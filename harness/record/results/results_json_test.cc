@@ -40,7 +40,9 @@ TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
       "findings other_keys operations errors latencies_of_ok longest_stall_ns faults exits suspects seen_online frozen "
       "build coverage fingerprint overloaded_ns leader_inferred_from last_step_line firewall broken_rule "
       "other_fingerprints missing title outage failures unverified tested_nothing undecided_commands");
-  expect_all_described<RunFailure>("fingerprint symptom verdict summary explains is_known", 3);
+  expect_all_described<RunFailure>(
+      "fingerprint symptom verdict summary explains is_known circumstance compared_with unusual uncommon logged", 3);
+  expect_all_described<Trait>("text times time_ns node file line example passed_runs passed_times");
   expect_all_described<Outage>("lagging from_ns to_ns logged");
   expect_all_described<RepeatedLogLine>("node text times");
   expect_all_described<OutcomeCounts>("ok fail info");

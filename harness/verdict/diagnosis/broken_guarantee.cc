@@ -5,6 +5,8 @@
 #include <initializer_list>
 #include <string_view>
 
+#include "harness/text/terminal_text.h"
+
 namespace ordeal::harness {
 namespace {
 
@@ -14,7 +16,7 @@ BrokenGuarantee guarantee_by_anomaly(const RunFailure& failure) {
     return failure.kind == FailureKind::inconsistency && std::ranges::count(anomalies, failure.anomaly) > 0;
   };
   const auto own = [&](const std::string& subject, int distance) {
-    const std::string words = boost::replace_all_copy(failure.anomaly, "-", " ");
+    const std::string words = elided(boost::replace_all_copy(failure.anomaly, "-", " "), 90);
     return BrokenGuarantee{failure.symptom, "", words.empty() ? subject : subject + ": " + words, distance};
   };
   if (failure.is_of(CheckKind::raft)) return own("A rule of Raft is broken", 0);
@@ -42,7 +44,7 @@ BrokenGuarantee broken_guarantee(const RunFailure& failure) {
   };
   switch (*failure.circumstance) {
     case Circumstance::isolated_write:
-      return variant("isolated-write", "A leader without a majority acknowledges a write");
+      return {plain.name, "isolated-write", "A leader without a majority acknowledges a write", plain.distance, true};
     case Circumstance::follower:
       return variant("follower", "A follower serves a stale read");
     case Circumstance::deposed_leader:
@@ -52,9 +54,9 @@ BrokenGuarantee broken_guarantee(const RunFailure& failure) {
     case Circumstance::incomplete_leader:
       return {"lost-write", "incomplete-leader", "A new leader lacks an acknowledged write", 5};
     case Circumstance::unsynced_loss:
-      return {"lost-write", "power-failure", "An acknowledged write is lost after a power failure", 5};
+      return {"lost-write", "power-failure", "An acknowledged write is lost after a power failure", 5, true};
     case Circumstance::disk_error:
-      return {"lost-write", "disk-error", "An acknowledged write is lost after a disk error", 5};
+      return {"lost-write", "disk-error", "An acknowledged write is lost after a disk error", 5, true};
     case Circumstance::lagging_node:
       return variant("lagging-node", "A node does not catch up");
     case Circumstance::no_leader:

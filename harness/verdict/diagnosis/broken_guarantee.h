@@ -12,10 +12,11 @@
 namespace ordeal::harness {
 
 struct BrokenGuarantee {
-  std::string name{};     // "stale-read"; the symptom if no other check sees the same
-  std::string variant{};  // the circumstance: "deposed-leader"; empty: none was observed
-  std::string title{};    // of both
-  int distance = 0;       // from the cause; of the inconsistencies of one run, the nearest explains the others
+  std::string name{};          // "stale-read"; the symptom if no other check sees the same
+  std::string variant{};       // the circumstance: "deposed-leader"; empty: none was observed
+  std::string title{};         // of both
+  int distance = 0;            // from the cause; of the inconsistencies of one run, the nearest explains the others
+  bool may_be_chance = false;  // the circumstance is a fault, which any bug meets in some of its runs
 };
 
 BrokenGuarantee broken_guarantee(const RunFailure& failure);

@@ -35,7 +35,8 @@ void add_contrast(std::vector<Trait> traits, const PassedRuns& passed, std::chro
   });
   std::vector<Trait> unusual, uncommon;
   for (const Trait& trait : traits) {
-    if (passed.is_unusual(trait.text) || (trait.passed_runs > 0 && passed.runs >= 10 && is_flood(trait)))
+    if (passed.is_unusual(trait.text) ||
+        (trait.passed_runs > 0 && passed.runs >= fewest_passed_runs && is_flood(trait)))
       unusual.push_back(trait);
     if (trait.passed_runs * 3 <= passed.runs && !is_message_of(failure, trait)) uncommon.push_back(trait);
   }

@@ -136,7 +136,7 @@ class Diagnosis {
     const checker::Event* newest = newest_change(*witness_);
     const bool is_lost = failure.anomaly == lost_write_anomaly;
     if (newest == nullptr || (!is_lost && failure.anomaly != stale_read_anomaly)) return std::nullopt;
-    if (is_lost || clues.shows_later != true) {
+    if (is_lost || clues.shows_later == false) {
       const NearbyEvents nearby = nearby_events(inquiry_into(*witness_), around_);
       if (nearby.ignored_disk_error) return SeenCircumstance{Circumstance::disk_error};
       if (nearby.unsynced_loss) return SeenCircumstance{Circumstance::unsynced_loss};

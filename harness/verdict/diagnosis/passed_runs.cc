@@ -46,7 +46,7 @@ TraitCount PassedRuns::count_of(const std::string& text) const {
 }
 
 bool PassedRuns::is_unusual(const std::string& text) const {
-  return runs >= 10 && count_of(text).runs * 50 <= runs;
+  return runs >= fewest_passed_runs && count_of(text).runs * 50 <= runs;
 }
 
 void save_passed_runs(const fs::path& campaign, std::uint64_t shard, const std::string& target,

@@ -14,6 +14,7 @@
 namespace ordeal::harness {
 
 inline constexpr const char* passed_runs_extension = ".passed";
+inline constexpr std::uint64_t fewest_passed_runs = 10;  // for a comparison, since fewer lack too much by chance
 
 struct TraitCount {
   std::uint64_t runs = 0, most_times = 0;
@@ -25,7 +26,7 @@ struct PassedRuns {
 
   void add(const PassedRuns& more);
   TraitCount count_of(const std::string& text) const;
-  // At most one passed run in fifty has it. Always false with fewer than ten runs, which lack too much by chance.
+  // At most one passed run in fifty has it.
   bool is_unusual(const std::string& text) const;
 };
 
