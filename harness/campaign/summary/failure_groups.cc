@@ -105,7 +105,8 @@ class Grouping {
       if (larger->telltale != cluster.telltale) larger->telltale.clear();
       larger->guarantees.merge(cluster.guarantees);
       if (cluster.guarantee.title != larger->guarantee.title)
-        larger->reasons.push_back(fmt::format("“{}” is included, because {}.", cluster.guarantee.title, reason));
+        larger->reasons.push_back(
+            fmt::format("This entry also covers “{}”, because {}.", cluster.guarantee.title, reason));
       std::ranges::move(cluster.reasons, std::back_inserter(larger->reasons));
     }
     return joined;

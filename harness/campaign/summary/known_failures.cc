@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "harness/record/logs/log_template.h"
+
 namespace ordeal::harness {
 namespace {
 
@@ -15,13 +17,23 @@ std::string day_of(const Setting& setting) {
   return day;
 }
 
+std::string log_pattern_of(const Setting& setting) {
+  std::string pattern = text_of(setting);
+  if (pattern.find_first_not_of("* \t") == std::string::npos)
+    refuse(setting, described(setting) + " matches every line; quote some words of the line, or remove this key");
+  return pattern;
+}
+
 bool is_in_force(const KnownFailure& known, std::string_view today) {
   return known.until.empty() || today <= known.until;
 }
 
 // A run searches its logs for the entries that it knows. For a later entry, only its uncommon templates are left.
 bool has_logged(const RunFailure& failure, const std::string& log) {
-  return log.empty() || std::ranges::count(failure.logged, log) + std::ranges::count(failure.uncommon, log) > 0;
+  return log.empty() || std::ranges::count(failure.logged, log) > 0 ||
+         std::ranges::any_of(failure.uncommon, [&](const std::string& text) {
+           return is_log_template(text) && contains_pattern(text, log);
+         });
 }
 
 }  // namespace
@@ -30,7 +42,7 @@ ValueType<std::vector<KnownFailure>> a_known_failure_list() {
   const auto entry = a_section<KnownFailure>([](Keys& keys, KnownFailure& known) {
     keys.add("failure", known.failure, a_string(), "A fingerprint, or a prefix followed by `*`",
              {.hint = "add the fingerprint of the known failure", .required = true});
-    keys.add("log", known.log, a_string(),
+    keys.add("log", known.log, a_string(log_pattern_of),
              "Limits the entry to runs in which a line of a node's log contains this text; `*` stands for any text");
     keys.add("link", known.link, a_string(), "A URL or note that reports show with the failure");
     keys.add("until", known.until, a_string(day_of), "Last day (UTC) on which the entry applies");

@@ -25,7 +25,7 @@ TEST(KnownFailures, AreFoundByTheirFingerprintUntilTheirDay) {
 TEST(KnownFailures, WithALogLineCoverOnlyRunsThatAreKnownToHaveLoggedIt) {
   const auto known = parse_known_failures("- {failure: exits/*, log: no snapshot *}", "known.yaml");
   EXPECT_TRUE(are_known(known, {{.fingerprint = "exits/a/nodes", .logged = {"no snapshot *"}}}, ""));
-  EXPECT_TRUE(are_known(known, {{.fingerprint = "exits/a/nodes", .uncommon = {"no snapshot *"}}}, ""));
+  EXPECT_TRUE(are_known(known, {{.fingerprint = "exits/a/nodes", .uncommon = {"warn no snapshot for *"}}}, ""));
   EXPECT_FALSE(are_known(known, {{.fingerprint = "exits/a/nodes", .logged = {"other"}}}, ""));
   EXPECT_FALSE(are_known(known, {{.fingerprint = "status/a/nodes", .logged = {"no snapshot *"}}}, ""));
 }
@@ -44,6 +44,8 @@ TEST(KnownFailures, MayBeEmptyAndMayStandUnderTheKeyOfACampaign) {
 TEST(KnownFailures, WhatIsWrongIsSaidWithItsPlace) {
   const std::pair<const char*, const char*> cases[] = {
       {"- {link: x}", "known.yaml:1:3: [0].failure: missing required key; add the fingerprint of the known failure"},
+      {"- {failure: x, log: '*'}",
+       "known.yaml:1:21: [0].log: \"*\" matches every line; quote some words of the line, or remove this key"},
       {"- {failure: x, until: soon}",
        "known.yaml:1:23: [0].until: \"soon\" is not a date; expected YYYY-MM-DD, such as 2027-03-01"}};
   for (const auto& one : cases) {

@@ -37,16 +37,20 @@ TraitTally tally_lines(const std::vector<RunRow>& rows, const PassedRuns& passed
 std::optional<RunNumbers> runs_with_separating_line(const TraitTally& lines) {
   const std::size_t all = lines.runs.size();
   RunNumbers with_any;
-  bool share_line = false;
+  std::ptrdiff_t common = 0;
   for (const auto& [text, runs] : lines.by_trait) {
     with_any.insert(runs.begin(), runs.end());
-    share_line |= runs.size() == all;
+    common += runs.size() == all ? 1 : 0;
   }
   std::optional<RunNumbers> best;
   for (const auto& [text, runs] : lines.by_trait) {
     const RunNumbers& with = runs;
     if (with.size() == all || with.size() * 3 < all || (best && best->size() >= with.size())) continue;
-    if (with.size() == 1 && (share_line || with_any.size() < all)) continue;
+    if (with.size() == 1 && (common > 0 || with_any.size() < all)) continue;
+    const auto is_own_line = [&](const auto& other) {
+      return other.second.size() < all && std::ranges::includes(other.second, with);
+    };
+    if (std::ranges::count_if(lines.by_trait, is_own_line) < common) continue;
     const std::size_t rest = all - with.size();
     const auto is_line_of_rest = [&](const auto& other) {
       return other.second.size() * 3 >= rest &&

@@ -20,7 +20,8 @@ std::vector<SharedTrait> shared_traits(const std::vector<RunRow>& rows, const Pa
 //
 // Any run may log an unusual line by chance, so a line separates runs only if at least a third of them have it, and
 // either the others have a line of their own, or both sides have several runs. For runs with the lines ab, ab, c, c and
-// cx, the parts are {ab, ab} and {c, c, cx}; x is too rare to split the second.
+// cx, the parts are {ab, ab} and {c, c, cx}; x is too rare to split the second. Runs that have more lines in common
+// than apart, such as abx, abx and aby, stay together.
 std::vector<std::vector<RunRow>> split_by_evidence(std::vector<RunRow> rows, const PassedRuns& passed);
 
 }  // namespace ordeal::harness

@@ -10,6 +10,7 @@
 
 #include "harness/campaign/coverage/assertion_coverage.h"
 #include "harness/campaign/coverage/coverage_report.h"
+#include "harness/campaign/numbered_run.h"
 #include "harness/campaign/summary/bug_words.h"
 #include "harness/campaign/summary/outcome.h"
 #include "harness/campaign/summary/search_depth.h"
@@ -256,7 +257,8 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
       text += fmt::format("  - {}\n", plain_or_code(sentence, " ,.:()-"));
     if (!group.link.empty()) text += fmt::format("  - {}\n", plain_or_code(group.link, ":/.-#?="));
     if (!best.cause.needs.empty())
-      text += fmt::format("  - needs, by experiment: {}\n", plain_or_code(best.cause.needs, " ,;:-()"));
+      text += fmt::format("  - run {} needs, by experiment: {}\n", run_label(best.number),
+                          plain_or_code(best.cause.needs, " ,;:-()"));
     if (!best.cause.guess.empty()) text += fmt::format("  - guess: {}\n", plain_or_code(best.cause.guess, " ,.'"));
     std::vector<std::string> fingerprints;
     for (const FailureGroup& part : split_by_fingerprint(group))
@@ -286,7 +288,8 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
     text += fmt::format("\n- never ran: {}\n", plain_or_code(names, " ,-"));
   }
   for (const UnusedEntry& one : night.unused_known)
-    text += fmt::format("\n- unused entry of the known failures: {}{}\n", code(one.entry.failure),
+    text += fmt::format("\n- unused entry of the known failures: {}{}{}\n", code(one.entry.failure),
+                        one.entry.log.empty() ? "" : " with the log text " + code(one.entry.log),
                         one.is_long_unused ? ", for 30 days" : "");
   text += coverage_markdown(night);
   if (!folder.empty()) text += fmt::format("\nFull report: {}\n", code(folder + "/campaign.html"));

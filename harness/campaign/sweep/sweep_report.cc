@@ -109,6 +109,7 @@ std::string SweepReport::headline() const {
     text += fmt::format(" Pairs of disturbances: {} tried, {} failed, {} inconclusive.", grouped(pairs.tried),
                         grouped(pairs.failed), grouped(pairs.inconclusive));
   }
+  if (!failures.empty() && singles.failed + pairs.failed == 0) text += " A scenario failed without a disturbance.";
   if (!gaps.empty()) text += " Some points are unknown.";
   return (failures.empty() ? "" : "FAILED. ") + text;
 }

@@ -77,4 +77,11 @@ std::string log_template(std::string_view line) {
   return fmt::to_string(fmt::join(tokens, " "));
 }
 
+bool contains_pattern(std::string_view text, std::string_view pattern) {
+  const std::string_view part = pattern.substr(0, pattern.find('*'));
+  const std::size_t at = text.find(part);
+  if (at == text.npos || part.size() == pattern.size()) return at != text.npos;
+  return contains_pattern(text.substr(at + part.size()), pattern.substr(part.size() + 1));
+}
+
 }  // namespace ordeal::harness

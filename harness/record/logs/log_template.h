@@ -13,4 +13,7 @@ namespace ordeal::harness {
 // the line has no such word, or is indented like a stack trace.
 std::string log_template(std::string_view line);
 
+// Whether `text` contains `pattern`, in which `*` stands for any text. A template contains itself.
+bool contains_pattern(std::string_view text, std::string_view pattern);
+
 }  // namespace ordeal::harness

@@ -39,14 +39,16 @@ std::string brief_text(const Issue& issue, const BriefContext& context) {
   for (const std::string& step : issue.steps) steps.push_back(fmt::format("{}. {}", steps.size() + 1, step));
   const IssueExcerpt evidence =
       finding.witness ? witness_excerpt(*finding.witness) : IssueExcerpt{"Evidence", finding.details};
+  // The request of the wrong operation, or the output before a crash.
+  const IssueExcerpt last = issue.evidence.empty() ? IssueExcerpt() : issue.evidence.back();
   const std::string run = shell_word(context.run);
   const std::string text =
       brief_section(issue_title(results), context.heading, 9) + brief_section("Violation", violation, 6) +
-      brief_section(evidence.caption, evidence.lines, 12) +
+      brief_section(evidence.caption, evidence.lines, 12) + brief_section(last.caption, last.lines, 6) +
       brief_section("What this run did that passed runs did not (paths are in " + context.run + ")",
                     unusual_lines(first_failure(results)), most_unusual_traits) +
       brief_section("Causes", results.suspects, 9) +
-      brief_section(issue.shrunk.empty() ? "Steps of the recorded run" : "Steps of " + issue.shrunk, steps, 36) +
+      brief_section(issue.shrunk.empty() ? "Steps of the recorded run" : "Steps of " + issue.shrunk, steps, 28) +
       brief_section("Commands",
                     {"Repeat it:  ordeal replay " + run, "Shrink it:  ordeal shrink " + run + " --regression",
                      "Test a fix: ordeal replay " + run + " --binary FIXED-BINARY --times 20"},

@@ -25,7 +25,7 @@ TEST(IssueText, NamesTheViolatedInvariantKeepsTextAsTextAndInventsNoRate) {
 
 TEST(Brief, KeepsTheViolationTheUnusualLinesTheLastStepAndTheCommandsWithinAHundredLines) {
   const std::vector<std::string> many(500, "a\nb");
-  Issue issue{.steps = many};
+  Issue issue{.steps = many, .evidence = {{"Requests", many}}};
   issue.steps.emplace_back("Kill n3.");
   issue.results.fingerprint = "status/term-fell/links";
   issue.results.findings = {{"status", checker::Verdict::invalid, "the term of n1 fell", many}};

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
-#include <boost/algorithm/string/replace.hpp>
 #include <map>
 #include <utility>
 
@@ -107,12 +106,11 @@ std::vector<Trait> traits_of(const fs::path& run, const Plan& plan, const Histor
 }
 
 bool run_has_logged(const fs::path& run, const std::string& pattern) {
-  const RE2 wanted(boost::replace_all_copy(RE2::QuoteMeta(pattern), "\\*", ".*"), RE2::Latin1);
   bool is_found = false;
   for (const fs::path& log : node_logs_of(run)) {
     for_each_log_line(log, [&](std::string_view line) {
       if (!is_found && line.find(harness_mark) == line.npos)
-        is_found = RE2::PartialMatch(line, wanted) || trait_text(line) == pattern;
+        is_found = contains_pattern(line, pattern) || contains_pattern(trait_text(line), pattern);
     });
   }
   return is_found;

@@ -19,7 +19,7 @@ namespace ordeal::harness {
 std::vector<Trait> traits_of(const std::filesystem::path& run, const Plan& plan, const HistoryDigest& history,
                              const LogTiming* timing = nullptr);
 
-// Whether a line of a node's log contains `pattern`, in which `*` stands for any text, or has it as its template.
+// Whether a line of a node's log, or its template, contains `pattern`; see contains_pattern().
 bool run_has_logged(const std::filesystem::path& run, const std::string& pattern);
 
 }  // namespace ordeal::harness
