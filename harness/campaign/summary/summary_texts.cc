@@ -250,9 +250,9 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
   text += failed_plans_markdown(night);
   for (const FailureGroup& group : night.failures) {
     const RunRow& best = group.runs.front();
-    text += fmt::format("\n- {} {}, {}: {} (bug {})\n  - in {}, such as: {}\n", status_of(group), code(best.symptom),
-                        counted(group.run_count(), "run"), plain_or_code(group.title, " ,:"), group.id,
-                        rate_words(group, night), code(best.why));
+    text += fmt::format("\n- {} {}, {}: {} (bug {})\n  - in {}, such as: {}\n", status_of(group),
+                        code(best.failures.front().symptom), counted(group.run_count(), "run"),
+                        plain_or_code(group.title, " ,:"), group.id, rate_words(group, night), code(best.why));
     for (const std::string& sentence : evidence_words(group))
       text += fmt::format("  - {}\n", plain_or_code(sentence, " ,.:()-"));
     if (!group.link.empty()) text += fmt::format("  - {}\n", plain_or_code(group.link, ":/.-#?="));
