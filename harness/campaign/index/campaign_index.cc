@@ -4,7 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cctype>
+#include <boost/algorithm/string/predicate.hpp>
 #include <chrono>
 #include <iterator>
 #include <map>
@@ -267,8 +267,7 @@ bool matches(const RunFilter& filter, const RunRow& run) {
 }
 
 bool contains_in_any_case(std::string_view text, std::string_view part) {
-  const auto lower = [](unsigned char c) { return std::tolower(c); };
-  return !std::ranges::search(text, part, {}, lower, lower).empty();
+  return boost::icontains(text, part);
 }
 
 CampaignIndex::CampaignIndex(const std::filesystem::path& store) : database_(file_in(store)) {

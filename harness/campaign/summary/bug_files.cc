@@ -23,8 +23,8 @@ void write_brief(const FailureGroup& group, const CampaignSummary& campaign, con
   const RunDirectory run(store / best.folder);
   Issue issue = read_issue(run);
   // The bug may not be the first failure of its run.
-  std::ranges::stable_partition(issue.results.failures,
-                                [&](const RunFailure& one) { return one.fingerprint == best.fingerprint; });
+  std::stable_partition(issue.results.failures.begin(), issue.results.failures.end(),
+                        [&](const RunFailure& one) { return one.fingerprint == best.fingerprint; });
   if (best.is_further_failure) issue.results.title = best.why;
   BriefContext context{
       .run = as_typed(run.path()),
