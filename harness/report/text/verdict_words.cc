@@ -1,7 +1,6 @@
 #include "harness/report/text/verdict_words.h"
 
 #include <algorithm>
-#include <ranges>
 
 #include "checker/pipeline/check_kind.h"
 
@@ -53,8 +52,9 @@ std::string verdict_meaning(Verdict verdict, const std::vector<checker::Finding>
   const auto is_crash = [](const checker::Finding& one) {
     return one.check == "exits" && one.verdict > Verdict::unknown;
   };
-  auto decisive = findings | std::views::filter(is_decisive);
-  if (verdict == Verdict::invalid && !decisive.empty() && std::ranges::all_of(decisive, is_alarm))
+  const auto is_other = [&](const checker::Finding& one) { return is_decisive(one) && !is_alarm(one); };
+  if (verdict == Verdict::invalid && std::ranges::any_of(findings, is_decisive) &&
+      std::ranges::none_of(findings, is_other))
     return std::ranges::any_of(findings, is_crash)
                ? "A node crashed, and a log line is an alarm. No other check found a safety violation."
                : "A node logged an alarm. No other check found a safety violation.";
