@@ -8,7 +8,8 @@ harness_library(campaign
     seed_chooser.cc study_failures.cc
     coverage/assertion_coverage.cc coverage/behavior_curve.cc coverage/code_coverage.cc coverage/coverage_collector.cc
     coverage/coverage_report.cc coverage/toolchain.cc
-    index/campaign_index.cc index/database.cc index/indexed_run.cc index/retention.cc
+    index/campaign_index.cc index/database.cc index/index_schema.cc index/index_sums.cc index/indexed_run.cc
+    index/retention.cc
     cpu_shares.cc
     mutants/mutant.cc mutants/mutant_directory.cc mutants/score.cc mutants/scores_json.cc mutants/scores_table.cc
     mutants/score_builds.cc mutants/scoring.cc
