@@ -17,6 +17,11 @@ std::string rate_words(const FailureGroup& group, const CampaignSummary& campaig
                      100.0 * static_cast<double>(group.run_count()) / static_cast<double>(all));
 }
 
+std::string size_words(const RunRow& run) {
+  return fmt::format("{} and {}", counted(run.ok_operations, "successful operation"),
+                     run.faults.empty() ? "no fault" : fmt::format("faults: {}", fmt::join(run.faults, ", ")));
+}
+
 std::vector<std::string> evidence_words(const FailureGroup& group) {
   std::vector<std::string> sentences;
   for (const SharedTrait& trait : group.shared) {

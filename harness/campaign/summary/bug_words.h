@@ -10,6 +10,7 @@
 namespace ordeal::harness {
 
 std::string rate_words(const FailureGroup& group, const CampaignSummary& campaign);  // "9 of 312 runs (2.9%)"
+std::string size_words(const RunRow& run);  // "40 successful operations and faults: kill, pause"
 // What its runs have in common: the traits, then the other reasons.
 std::vector<std::string> evidence_words(const FailureGroup& group);
 // The narrowest entries of a `known` file that cover all of its runs, a line each.

@@ -187,6 +187,11 @@ std::uint64_t FailureGroup::run_count() const {
   return count_runs(runs);
 }
 
+const RunRow& FailureGroup::smallest_run() const {
+  return *std::ranges::min_element(
+      runs, {}, [](const RunRow& run) { return std::pair(-static_cast<int>(run.kept), run.ok_operations); });
+}
+
 bool is_shrunk(const RunRow& run) {
   return !run.shrunk.empty() && run.kept != Kept::nothing;
 }

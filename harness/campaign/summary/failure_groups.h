@@ -53,6 +53,8 @@ struct FailureGroup {
   KnownFailure entry{};                // that covers it
 
   std::uint64_t run_count() const;
+  // The run with the fewest operations, among those that have kept the most of their directory.
+  const RunRow& smallest_run() const;
 };
 
 bool is_shrunk(const RunRow& run);  // and the file is still there

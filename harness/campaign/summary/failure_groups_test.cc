@@ -61,6 +61,18 @@ FailedRun exit_after(std::vector<std::string> lines) {
   return {{"exits/fatal"}, std::move(lines)};
 }
 
+TEST(FailureGroups, NameTheSmallestRunThatCanStillBeOpened) {
+  std::vector<RunRow> rows = rows_of(std::vector(4, exit_after({})));
+  const std::pair<Kept, std::uint64_t> sizes[] = {
+      {Kept::all, 900}, {Kept::nothing, 5}, {Kept::all, 40}, {Kept::all, 70}};
+  for (RunRow& row : rows) std::tie(row.kept, row.ok_operations) = sizes[row.number - 1];
+  rows.front().cause.needs = "a kill";
+  const FailureGroup bug = bugs_in(rows).at(0);
+  EXPECT_EQ(bug.runs.front().number, 1U) << "the explained run is the one to start with";
+  EXPECT_EQ(bug.smallest_run().number, 3U);
+  EXPECT_EQ(size_words(bug.smallest_run()), "40 successful operations and faults: kill");
+}
+
 TEST(FailureGroups, HoldTheRunsOfOneBugInAnyOrder) {
   using enum Circumstance;
   const std::string stale = "linearizable/stale-read", diverged = "status/states-differ";

@@ -66,6 +66,8 @@ Markup failure_part(const FailureGroup& group, const CampaignSummary& night, con
                  {"first_seen", group.first_seen},
                  {"evidence", text_items(evidence_words(group))},
                  {"run", run_link(best, run_page)},
+                 {"smallest", group.run_count() > 1 ? run_link(group.smallest_run(), run_page) : ""},
+                 {"smallest_size", size_words(group.smallest_run())},
                  {"brief", best.kept == Kept::nothing ? "" : hyperlink(brief_name(group), "brief in plain text")},
                  {"known_entry", known_entry_text(group)},
                  {"why", elided(best.why, 2000)},

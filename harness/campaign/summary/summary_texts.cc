@@ -150,6 +150,7 @@ json::value json_of(const FailureGroup& bug, const CampaignRow& campaign) {
           {"evidence", encode(evidence_words(bug))},
           {"known_entry", valid_utf8(known_entry_text(bug))},
           {"brief", bug.runs.front().kept == Kept::nothing ? "" : valid_utf8(campaign.folder + "/" + brief_name(bug))},
+          {"smallest_run", bug.smallest_run().number},
           {"runs", std::move(runs)}};
 }
 
@@ -255,6 +256,9 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
                         plain_or_code(group.title, " ,:"), group.id, rate_words(group, night), code(best.why));
     for (const std::string& sentence : evidence_words(group))
       text += fmt::format("  - {}\n", plain_or_code(sentence, " ,.:()-"));
+    if (const RunRow& smallest = group.smallest_run(); group.run_count() > 1)
+      text += fmt::format("  - smallest run: {}, with {}\n", run_label(smallest.number),
+                          plain_or_code(size_words(smallest), " ,:-"));
     if (!group.link.empty()) text += fmt::format("  - {}\n", plain_or_code(group.link, ":/.-#?="));
     if (!best.cause.needs.empty())
       text += fmt::format("  - run {} needs, by experiment: {}\n", run_label(best.number),
