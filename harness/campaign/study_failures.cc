@@ -71,7 +71,7 @@ void shrink_failure(const Campaign& campaign, const RunRow& run, const RunDirect
   if (is_over() || !run.shrunk.empty()) return;
   refresh_suspects(folder);  // its unusual lines identify the bug
   const RecordedRun recorded = can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
-  if (!why_not_shrunk(recorded).empty()) return;
+  if (!recorded.has_failed() || !why_not_shrunk(recorded).empty()) return;
   const auto say = [&](const std::string& line) { os::log_info("shrinking run {}: {}", run_label(run.number), line); };
   const ShrunkRun small = shrink_run(folder, recorded,
                                      {.batch = {.jobs = campaign.jobs, .interrupted = is_over},

@@ -13,6 +13,7 @@
 #include "harness/spec/generate/from_plan.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/input_file.h"
+#include "harness/spec/schema/shell_word.h"
 #include "harness/spec/script/names.h"
 
 namespace ordeal::harness {
@@ -39,6 +40,13 @@ void drop_steps_after(std::uint64_t line, RecordedRun& run) {
 }
 
 }  // namespace
+
+void require_failure(const RecordedRun& run, const RunDirectory& directory, const std::string& command) {
+  if (run.has_failed()) return;
+  throw ConfigError(
+      fmt::format("nothing to {}: this run did not fail or has no verdict yet; `ordeal check {}` computes the verdict",
+                  command, shell_word(as_typed(directory.path()))));
+}
 
 bool is_bundle(const RunDirectory& directory) {
   return fs::exists(directory.path() / bundle_manifest);

@@ -19,6 +19,9 @@ struct RecordedRun {
   bool has_failed() const { return results && !results->fingerprint.empty(); }
 };
 
+// Throws ConfigError unless it has failed. `command` is the one that needs a failure, such as "shrink".
+void require_failure(const RecordedRun& run, const RunDirectory& directory, const std::string& command);
+
 // Marks a run directory as an unpacked bundle (write_bundle.h), which comes from another machine.
 inline constexpr const char* bundle_manifest = "bundle.json";
 bool is_bundle(const RunDirectory& directory);

@@ -1,8 +1,10 @@
 #include "harness/record/results/results_json.h"
 
 #include <boost/json/serialize.hpp>
+#include <filesystem>
 
 #include "harness/record/results/results_fields.h"
+#include "harness/spec/schema/shell_word.h"
 
 namespace ordeal::harness {
 namespace {
@@ -48,7 +50,9 @@ std::string to_json(const Results& results) {
 }
 
 Results results_from_json(std::string_view text, const std::string& file) {
-  return from_json<Results>(text, {file, "regenerate the file with `ordeal check RUN`, or restore the original"});
+  const std::string run = shell_word(std::filesystem::path(file).parent_path());
+  return from_json<Results>(text,
+                            {file, "regenerate the file with `ordeal check " + run + "`, or restore the original"});
 }
 
 }  // namespace ordeal::harness

@@ -172,7 +172,7 @@ std::string complaint(const std::string& json) {
 
 TEST(ResultsJson, ABadFileIsRefusedWithPlaceAndCure) {
   const std::string good = to_json(sample_run({.verdict = Verdict::invalid, .operations = 300}).results);
-  const std::string cure = "; regenerate the file with `ordeal check RUN`, or restore the original";
+  const std::string cure = "; regenerate the file with `ordeal check store/x`, or restore the original";
   const std::pair<std::string, std::string> cases[] = {
       {"", ": unexpected end of JSON input"},
       {good.substr(0, good.size() / 2), ": unexpected end of JSON input"},

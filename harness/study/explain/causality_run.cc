@@ -5,6 +5,7 @@
 #include "harness/record/directory/recorded_run.h"
 #include "harness/record/directory/scratch_directory.h"
 #include "harness/record/history/history_source.h"
+#include "harness/run/process/program.h"
 #include "harness/study/replay/exact_replay.h"
 #include "harness/text/quantities.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
@@ -88,7 +89,9 @@ void measure_causality(const RunDirectory& folder, const ExplainOptions& options
   if (measure(before_first_fault) && measure(run.results->ended.count()) && !needs_no_fault(curve)) {
     for (auto next = next_moment(curve, events); next && measure(*next);) next = next_moment(curve, events);
   }
-  if (batch.interrupted()) options.report("the causality curve is incomplete; `ordeal explain RUN` continues it");
+  if (batch.interrupted())
+    options.report(fmt::format("the causality curve is incomplete; `{}` continues it",
+                               ordeal_command({"explain", as_typed(folder.path())})));
   update_causality(folder, [&](Causality& known) { known.curve = curve; });
 }
 

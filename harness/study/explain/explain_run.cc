@@ -144,9 +144,7 @@ class Experimenter {
 
 Experiments explain_run(const RunDirectory& folder, const ExplainOptions& options) {
   RecordedRun run = read_recorded_run(folder);
-  if (!run.has_failed())
-    throw ConfigError(
-        "nothing to explain: this run did not fail or has no verdict yet; `ordeal check RUN` computes the verdict");
+  require_failure(run, folder, "explain");
   if (!options.binary.empty()) run.test.build = run.build.program = options.binary;
   const bool is_missing = !std::filesystem::exists(run.build.program);
   if (!run.build.sha256.empty() &&

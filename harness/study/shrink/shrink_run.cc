@@ -313,9 +313,6 @@ class Shrinker {
 }  // namespace
 
 std::string why_not_shrunk(const RecordedRun& run, bool has_control) {
-  if (!run.has_failed()) {
-    return "nothing to shrink: this run did not fail or has no verdict yet; `ordeal check RUN` computes the verdict";
-  }
   if (has_control || !needs_control(*run.results)) return "";
   return fmt::format(
       "cannot shrink the failure {}: with fewer steps, for example without a heal, a correct system could fail in the "
@@ -335,6 +332,7 @@ bool passes_on_control(Test test, const ShrinkOptions& options) {
 }
 
 ShrunkRun shrink_run(const RunDirectory& directory, const RecordedRun& run, const ShrinkOptions& options) {
+  require_failure(run, directory, "shrink");
   if (const std::string why = why_not_shrunk(run, !options.control.empty()); !why.empty()) throw ConfigError(why);
   if (!run.build.sha256.empty() && exists(run.test.build) &&
       build_of(run.test.target.target, run.test.build).sha256 != run.build.sha256) {

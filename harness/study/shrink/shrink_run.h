@@ -42,13 +42,13 @@ struct ShrunkRun {
   std::string too_rare{};            // the reported reason, if that is why both are empty
 };
 
-// The reason, with a hint; empty: the run can be shrunk.
+// The reason, with a hint; empty: the run can be shrunk. It must have failed.
 std::string why_not_shrunk(const RecordedRun& run, bool has_control = false);
 
 // True if there is no control build.
 bool passes_on_control(Test test, const ShrinkOptions& options);
 
-// `run` was read from `directory`. Throws ConfigError with why_not_shrunk().
+// `run` was read from `directory`. Throws ConfigError if it did not fail, or with why_not_shrunk().
 ShrunkRun shrink_run(const RunDirectory& directory, const RecordedRun& run, const ShrinkOptions& options);
 
 }  // namespace ordeal::harness

@@ -4,8 +4,10 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "harness/record/results/stored_json.h"
+#include "harness/spec/schema/shell_word.h"
 
 namespace ordeal::harness {
 
@@ -93,7 +95,8 @@ std::string to_json(const Experiments& experiments) {
 }
 
 Experiments experiments_from_json(std::string_view json, const std::string& file) {
-  return from_json<Experiments>(json, {file, "remove the file, or run `ordeal explain RUN`"});
+  const std::string run = shell_word(std::filesystem::path(file).parent_path());
+  return from_json<Experiments>(json, {file, "remove the file, or run `ordeal explain " + run + "`"});
 }
 
 }  // namespace ordeal::harness
