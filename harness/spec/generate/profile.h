@@ -90,6 +90,7 @@ struct Profile {
   bool rolls_log_over = false;             // in each round of a storage test
   std::optional<std::uint64_t> action;     // the position of the only action that the script uses
   bool is_swept = false;                   // the sweep adds all interruptions
+  bool is_imaged = false;                  // the sweep takes crash images, and so runs the script only once
   Scale scale;
   std::vector<Failure> failures;  // never empty; the more frequent ones are repeated
   std::vector<Degradation> degradations;

@@ -28,6 +28,9 @@ struct SweptScript {
 // One for each prepared state and activity that the target supports.
 std::vector<SweptScript> short_scripts(std::uint64_t seed, const Capabilities& capabilities);
 
+// For crash images: fewer scripts, which may write much more. Those that change the most kinds of files come first.
+std::vector<SweptScript> image_scripts(std::uint64_t seed, const Capabilities& capabilities);
+
 // The activity is everything after the first election.
 SweptScript as_swept(script::Script script);
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <span>
+
 #include "harness/spec/generate/episodes/generator.h"
 
 namespace ordeal::harness::generate {
@@ -15,12 +17,18 @@ SweptScript Generator::generate_short(PreparedState state) && {
   commit();
   invoke(leader_, Op::write);
   enter(state);
-  SweptScript swept{.name = fmt::format("{}, {}", name_of(profile_.focus), states[static_cast<std::size_t>(state)]),
+  const std::string_view activity = profile_.rolls_log_over ? log_rollover_activity : name_of(profile_.focus);
+  SweptScript swept{.name = fmt::format("{}, {}", activity, states[static_cast<std::size_t>(state)]),
                     .script = {.settings = profile_.settings},
                     .first_step = steps().size(),
                     .voters = joined(joined({leader_}, present()), voters_),
                     .subject = suspect_};
   perform_once(profile_.focus);
+  if (profile_.is_imaged) {  // In real time, a restart or a transfer has no predictable length.
+    await_leader();
+    require_catch_up();
+    wait(1s, 1s);
+  }
   wait(timeouts(50), timeouts(50));  // for work in the background
   swept.script.steps = take_steps();
   return swept;
@@ -43,7 +51,11 @@ void Generator::enter(PreparedState state) {
 
 void Generator::perform_once(Activity activity) {
   using enum Activity;
-  if (activity == replication || activity == snapshot_save) {
+  if (profile_.rolls_log_over) {
+    script::Bulk bulk{.at = leader_, .keys = 32};
+    force(bulk, log_rollover_activity);
+    add(bulk);
+  } else if (activity == replication || activity == snapshot_save) {
     for (int left = activity == replication ? 2 : 6; left > 0; --left) {
       invoke(leader_, Op::write, fresh_key());
       wait(20ms, 20ms);
@@ -71,39 +83,67 @@ void Generator::run_each_action() {
   }
 }
 
-std::vector<SweptScript> short_scripts(std::uint64_t seed, const Capabilities& capabilities) {
+namespace {
+
+using Combination = std::pair<Activity, PreparedState>;
+
+std::vector<SweptScript> scripts_of(std::span<const Combination> combinations, bool is_imaged, std::uint64_t seed,
+                                    const Capabilities& capabilities) {
   using enum Activity;
   using enum PreparedState;
-  constexpr std::pair<Activity, PreparedState> combinations[]{{replication, behind},
-                                                              {replication, repaired},
-                                                              {snapshot_save, behind},
-                                                              {snapshot_save, repaired},
-                                                              {snapshot_transfer, behind},
-                                                              {snapshot_transfer, diverged},
-                                                              {catch_up, behind},
-                                                              {truncation, diverged},
-                                                              {election, level},
-                                                              {leadership_transfer, level},
-                                                              {leadership_transfer, repaired},
-                                                              {restart, level},
-                                                              {membership_change, level},
-                                                              {membership_change, learner},
-                                                              {leadership_transfer, behind},
-                                                              {action, level}};
   const std::vector<Activity> supported = supported_activities(capabilities);
   std::vector<SweptScript> all;
   nemesis::Draw random(seed);
   for (auto [activity, state] : combinations) {
-    const Profile profile = swept_profile(activity, capabilities, random);
+    Profile profile = swept_profile(activity, capabilities, random);
+    profile.is_imaged = is_imaged;
+    profile.rolls_log_over =
+        is_imaged && activity == replication && volume_of(capabilities.target, log_rollover_activity).writes > 0;
     const bool can_fail = profile.settings.nodes >= 3;
     if (!can_fail && state == behind && (activity == replication || activity == snapshot_save)) state = level;
     if (std::ranges::count(supported, activity) == 0 || (!can_fail && state != level)) continue;
     // Each of a sweep's hundreds of runs would have to repeat those writes.
-    if (activity == snapshot_transfer && !is_cheap(volume_of(capabilities.target, snapshot_install_activity))) continue;
+    if (!is_imaged && activity == snapshot_transfer &&
+        !is_cheap(volume_of(capabilities.target, snapshot_install_activity)))
+      continue;
     if (activity == membership_change && profile.settings.spares == 0) continue;
     all.push_back(Generator(profile, capabilities, random).generate_short(state));
   }
   return all;
+}
+
+}  // namespace
+
+std::vector<SweptScript> short_scripts(std::uint64_t seed, const Capabilities& capabilities) {
+  using enum Activity;
+  using enum PreparedState;
+  constexpr Combination combinations[]{{replication, behind},
+                                       {replication, repaired},
+                                       {snapshot_save, behind},
+                                       {snapshot_save, repaired},
+                                       {snapshot_transfer, behind},
+                                       {snapshot_transfer, diverged},
+                                       {catch_up, behind},
+                                       {truncation, diverged},
+                                       {election, level},
+                                       {leadership_transfer, level},
+                                       {leadership_transfer, repaired},
+                                       {restart, level},
+                                       {membership_change, level},
+                                       {membership_change, learner},
+                                       {leadership_transfer, behind},
+                                       {action, level}};
+  return scripts_of(combinations, /*is_imaged=*/false, seed, capabilities);
+}
+
+std::vector<SweptScript> image_scripts(std::uint64_t seed, const Capabilities& capabilities) {
+  using enum Activity;
+  using enum PreparedState;
+  constexpr Combination combinations[]{
+      {snapshot_transfer, behind},  {snapshot_save, behind}, {action, level},   {restart, level},
+      {replication, level},         {truncation, diverged},  {election, level}, {membership_change, level},
+      {snapshot_transfer, diverged}};
+  return scripts_of(combinations, /*is_imaged=*/true, seed, capabilities);
 }
 
 }  // namespace ordeal::harness::generate
