@@ -1,6 +1,7 @@
 # Thin wrappers of Linux: file descriptors, child processes, netlink sockets, /proc and the log.
 find_library(mnl_library mnl REQUIRED)
-ordeal_library(os SOURCES descriptor.cc log.cc netlink.cc open_file_limit.cc process.cc procfs.cc LINK ${mnl_library})
+ordeal_library(os SOURCES descriptor.cc log.cc netlink.cc open_file_limit.cc process.cc procfs.cc sparse_copy.cc
+  LINK ${mnl_library})
 target_link_libraries(os PRIVATE boost_io spdlog::spdlog)
 if(Boost_VERSION VERSION_LESS 1.86)  # Boost.Process has no binary yet, so process.cc includes its source
   target_compile_definitions(os PRIVATE BOOST_PROCESS_V2_SEPARATE_COMPILATION BOOST_PROCESS_USE_STD_FS)

@@ -15,7 +15,6 @@
 #include "harness/cluster/nodes/opened_files.h"
 #include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/directory/coverage_environment.h"
-#include "harness/record/directory/sparse_file.h"
 #include "harness/record/history/open_sink.h"
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/redaction/printable.h"
@@ -24,6 +23,7 @@
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/target/capabilities.h"
 #include "os/log.h"
+#include "os/sparse_copy.h"
 #include "simulator/guest/guest.h"
 #include "simulator/model/random_stream.h"
 #include "simulator/supervisor/simulate.h"
@@ -68,7 +68,7 @@ class SimulationRecorder {
     if (!trace) return;
     for (const fs::path& node : fs::directory_iterator(fixed_nodes_directory)) {
       try {
-        if (node != fixed_temporary_directory) copy_sparse(node, folder_.path() / "nodes" / node.filename());
+        if (node != fixed_temporary_directory) os::copy_sparse(node, folder_.path() / "nodes" / node.filename());
       } catch (const std::system_error& error) {  // the verdict matters more than the data
         os::log_warning("the data of {} was not saved: {}", node.filename().string(), error.what());
         fs::remove_all(folder_.path() / "nodes" / node.filename());

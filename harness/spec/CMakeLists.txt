@@ -8,7 +8,7 @@ harness_library(spec
     generate/episodes/requests.cc generate/episodes/short_scripts.cc generate/episodes/storage.cc
     generate/episodes/storm.cc
     generate/episodes/themes.cc
-    generate/disturbance.cc generate/swept_script.cc
+    generate/disturbance.cc generate/point_classes.cc generate/swept_script.cc
     plan/behaviors_section.cc plan/concrete_fault.cc plan/consistency_section.cc plan/event_section.cc
     plan/fault_section.cc plan/fault_values.cc plan/nemesis_section.cc plan/open_choices.cc plan/plan.cc
     plan/schedule_file.cc plan/timeouts.cc plan/workload_section.cc

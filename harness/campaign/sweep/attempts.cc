@@ -1,12 +1,10 @@
 #include "harness/campaign/sweep/attempts.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
-#include <set>
 #include <tuple>
 
+#include "harness/spec/generate/point_classes.h"
 #include "nemesis/inject/process/thread_points.h"
 #include "nemesis/plan/draw.h"
 
@@ -62,33 +60,16 @@ std::string SweepAttempt::key() const {
 SurveyedAttempts attempts_after(const SweepAttempt& survey, const std::vector<nemesis::Point>& points,
                                 const generate::SweptScript& swept, const Target& target) {
   constexpr std::size_t max_rounds = 3;
-  using SenderAndName = std::pair<std::string, std::string>;
-  struct Past {
-    std::string previous;
-    std::set<std::string> names;
-    std::optional<nemesis::Event> landmark;
-    std::map<SenderAndName, std::int64_t> counts;  // since the landmark
-    std::map<SenderAndName, std::size_t> rounds;
-  };
   const nemesis::EventKind kind = survey.disturbances.back().point.kind;
   const bool is_on_disk = kind == nemesis::EventKind::file_operation;
   const bool has_syncs = std::ranges::any_of(points, is_sync_point, &nemesis::Point::name);
-  std::map<std::string, Past> pasts;  // by node
+  generate::PointClassifier classes(kind);
   SurveyedAttempts result;
   for (const auto& [node, name, sender] : points) {
-    Past& past = pasts[node];
-    const nemesis::Event event{kind, ++past.counts[{sender, name}], nemesis::Place::named, node, name, sender};
-    const bool is_landmark = is_on_disk && past.names.insert(name).second;
-    const std::optional<nemesis::Event> landmark = is_landmark ? std::nullopt : past.landmark;
-    if (is_landmark) {
-      past.landmark = event;
-      past.counts.clear();
-    }
-    const std::string previous = std::exchange(past.previous, name);
+    const auto [event, landmark, previous, context, round] = classes.add(node, name, sender);
     SweepAttempt attempt = survey;
-    const std::string context = fmt::format("{}, {}, {}", landmark ? landmark->text : "", previous, name);
     attempt.context = is_on_disk ? context : name;
-    attempt.round = ++past.rounds[{sender, context}];
+    attempt.round = round;
     attempt.hits_subject = !swept.subject.empty() && (node == swept.subject || sender == swept.subject);
     if (attempt.round > max_rounds && !is_on_disk) {
       ++result.folded;

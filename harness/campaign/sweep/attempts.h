@@ -1,14 +1,7 @@
 // Turns the points of a script into the runs of a sweep, in the order that finds bugs soonest. Pure; any thread.
 //
-// The class of a point is its node, its name, and the name of that node's previous point. Each class is tried once
-// before any is tried twice, and within each such round, the prepared node and the rare classes come first:
-//
-//   point   write wal   sync wal   write wal   sync wal   write wal   rename meta
-//   round   1           1          1           2          2           1
-//
-// A file operation is counted from a landmark: the last operation that its node did for the first time. "The second
-// write to the log after the snapshot was synced" means the same in real time, and "the eighth write" does not. The
-// landmark is part of the class, because an ordinary operation leaves an unusual state on disk after a rare one.
+// Each class of points (point_classes.h) is tried once before any is tried twice. Within each such round, the prepared
+// node and the rare classes come first.
 //
 // The kinds of disturbance take turns. Heartbeats and idle loops repeat without end, so messages and threads are folded
 // after three rounds. File operations are never folded.

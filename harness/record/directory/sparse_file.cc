@@ -16,27 +16,4 @@ void make_sparse(const std::filesystem::path& file) {
   }
 }
 
-void copy_sparse(const std::filesystem::path& from, const std::filesystem::path& to) {
-  const std::filesystem::file_status status = symlink_status(from);
-  if (is_symlink(status)) copy_symlink(from, to);
-  if (is_directory(status)) {
-    create_directory(to, from);
-    for (const std::filesystem::path& entry : std::filesystem::directory_iterator(from))
-      copy_sparse(entry, to / entry.filename());
-  }
-  if (!is_regular_file(status)) return;
-  const auto require = [&](bool succeeded) {
-    if (!succeeded) throw std::system_error(errno, std::generic_category(), "cannot write " + to.string());
-  };
-  const os::Descriptor source = os::open_file(from);
-  const os::Descriptor copy(
-      ::open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, static_cast<mode_t>(status.permissions()) & 0777));
-  require(source.is_open() && copy.is_open() && ::ftruncate(copy.get(), static_cast<off_t>(source.size())) == 0);
-  for (off_t at = 0; (at = ::lseek(source.get(), at, SEEK_DATA)) >= 0;) {
-    const std::string piece = source.read_at(static_cast<std::uint64_t>(at), 64 << 10);
-    require(!piece.empty() && copy.write_at(static_cast<std::uint64_t>(at), piece));
-    at += std::ssize(piece);
-  }
-}
-
 }  // namespace ordeal::harness

@@ -10,7 +10,4 @@ namespace ordeal::harness {
 // Does nothing if the file cannot be opened for writing, or where the file system knows no holes.
 void make_sparse(const std::filesystem::path& file);
 
-// Copies a directory tree, and keeps the holes of its files. Skips sockets and devices. Throws std::system_error.
-void copy_sparse(const std::filesystem::path& from, const std::filesystem::path& to);
-
 }  // namespace ordeal::harness
