@@ -1,16 +1,22 @@
 #include "os/sparse_copy.h"
 
+#include <sys/stat.h>
+
 #include "os/descriptor.h"
 
 namespace ordeal::os {
 
-void copy_sparse(const std::filesystem::path& from, const std::filesystem::path& to) {
+void copy_sparse(const std::filesystem::path& from, const std::filesystem::path& to, Copies& copies) {
+  struct stat original{};
+  if (::lstat(from.c_str(), &original) != 0) return;  // it has just been removed
   const std::filesystem::file_status status = symlink_status(from);
+  const auto [first, is_new] = copies.try_emplace({original.st_dev, original.st_ino}, to);
+  if (!is_new && is_regular_file(status)) return create_hard_link(first->second, to);
   if (is_symlink(status)) copy_symlink(from, to);
   if (is_directory(status)) {
     create_directory(to, from);
     for (const std::filesystem::path& entry : std::filesystem::directory_iterator(from))
-      copy_sparse(entry, to / entry.filename());
+      copy_sparse(entry, to / entry.filename(), copies);
   }
   if (!is_regular_file(status)) return;
   const auto require = [&](bool succeeded) {

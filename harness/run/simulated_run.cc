@@ -68,7 +68,9 @@ class SimulationRecorder {
     if (!trace) return;
     for (const fs::path& node : fs::directory_iterator(fixed_nodes_directory)) {
       try {
-        if (node != fixed_temporary_directory) os::copy_sparse(node, folder_.path() / "nodes" / node.filename());
+        os::Copies copies;
+        if (node != fixed_temporary_directory)
+          os::copy_sparse(node, folder_.path() / "nodes" / node.filename(), copies);
       } catch (const std::system_error& error) {  // the verdict matters more than the data
         os::log_warning("the data of {} was not saved: {}", node.filename().string(), error.what());
         fs::remove_all(folder_.path() / "nodes" / node.filename());

@@ -25,6 +25,10 @@
 #include "nemesis/inject/injector.h"
 #include "nemesis/inject/point.h"
 
+namespace ordeal::nemesis {
+class UndoLog;
+}
+
 namespace ordeal::harness {
 
 // Everything in it must outlive its users.
@@ -38,8 +42,11 @@ struct Environment {
   std::function<void(const std::string&)> log = [](const std::string&) {};  // any thread
   std::function<ResourceUsage(const nemesis::Node&)> resources{};
   std::function<void(const std::vector<nemesis::Point>&)> save_points = [](const auto&) {};  // as in points_file.h
-  std::function<void()> before_corruption = [] {};                                           // any thread
-  std::function<bool()> faults_are_suspended = [] { return false; };                         // any thread
+  // Called for each of those points that is a file operation, while it waits. Any thread, but one at a time.
+  std::function<void(const nemesis::Node&, const nemesis::Point&, const nemesis::UndoLog&)> before_file_operation =
+      [](const auto&, const auto&, const auto&) {};
+  std::function<void()> before_corruption = [] {};                    // any thread
+  std::function<bool()> faults_are_suspended = [] { return false; };  // any thread
   // Called every now and then, while no fault begins or ends, with the nodes whose processes or disks a fault affects.
   std::function<void(const nemesis::Nodes& affected)> restart_nodes{};
 };

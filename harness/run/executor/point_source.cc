@@ -17,14 +17,15 @@ class PointSource final : public EventSource {
   using EventSource::EventSource;
 
   void begin() override {
-    const nemesis::PointListener listener = std::bind_front(&PointSource::visit, this);
+    const nemesis::PointListener listener = std::bind_front(&PointSource::visit, this, nullptr);
     nemesis::Grudge links;
     for (const nemesis::Node& node : nodes_) {
       (links[node] = nodes_).erase(node);
       if (event_.kind != nemesis::EventKind::file_operation) continue;
-      cluster_.disk(node)->watch_points(id_, [listener, node](const nemesis::Point& point, const nemesis::Hold& hold) {
-        listener({node, point.name}, hold);
-      });
+      cluster_.disk(node)->watch_points(
+          id_, [this, node](const std::string& name, const nemesis::Hold& hold, const nemesis::UndoLog& disk) {
+            visit(&disk, {node, name}, hold);
+          });
     }
     if (event_.kind == nemesis::EventKind::message)
       context_.packets.watch(id_ * max_nodes, {.kind = event_.kind, .links = links, .listener = listener}, {});
@@ -44,8 +45,8 @@ class PointSource final : public EventSource {
   }
 
  private:
-  // Any thread.
-  void visit(const nemesis::Point& point, const nemesis::Hold& hold) {
+  // Any thread. Only a file operation has a `disk`.
+  void visit(const nemesis::UndoLog* disk, const nemesis::Point& point, const nemesis::Hold& hold) {
     if (!point.sender.empty() && context_.is_cut(point.sender, point.node)) return;
     const bool is_of_kind =
         event_.kind == nemesis::EventKind::file_operation && point.name.starts_with(event_.text + " ");
@@ -55,8 +56,10 @@ class PointSource final : public EventSource {
     const std::lock_guard lock(visiting_);
     if (has_ended_) return;
     const bool is_under_test = !bystanders_.contains(point.node) && !bystanders_.contains(point.sender);
-    if (is_under_test && passed_.size() < max_points)
+    if (is_under_test && passed_.size() < max_points) {
       passed_.push_back({name_of(point.node), point.name, name_of(point.sender)});
+      if (disk != nullptr) context_.environment.before_file_operation(point.node, passed_.back(), *disk);
+    }
     if (!matches || ++counts_[point.node] < event_.count) return;
     has_ended_ = true;
     held_ = hold;

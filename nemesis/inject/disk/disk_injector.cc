@@ -135,14 +135,13 @@ Evidence DiskInjector::inject(std::uint64_t id, const Fault& fault, const Aim& a
 }
 
 void DiskInjector::fail_power(std::uint64_t id, const PowerFailure& fault, const Aim& aim, Findings& findings) {
-  Draw draw(aim.draw);
-  const bool heads = draw.heads();
-  const bool torn = fault.torn == Torn::yes || (fault.torn == Torn::draw && heads);
+  PowerFailureChoices choices(aim.draw);
+  const bool torn = fault.torn == Torn::yes || (fault.torn == Torn::draw && choices.tears);
   for (const Node& node : aim.nodes) disk(node).cut_power();
   findings.add(processes_.inject(id, Kill{fault.selector}, aim));
   Findings losses;
   for (const Node& node : aim.nodes) {
-    const std::uint64_t of_node = draw.next_seed();
+    const std::uint64_t of_node = choices.for_next_node();
     if (cluster_.processes(node).empty()) lose(node, torn, of_node, losses);
   }
   active_.at(id).lost = losses.evidence().note;

@@ -67,10 +67,10 @@ void NodeDisk::State::receive(const std::shared_ptr<NodeLife>& of, const seccomp
     std::unique_lock later(mutex);
     if (!of->cut) handle(later, of, call);
   });
-  for (const auto& [id, listener] : listeners) listener({"", name}, hold);
+  for (const auto& [id, listener] : listeners) listener(name, hold, log);
 }
 
-void NodeDisk::watch_points(std::uint64_t id, PointListener listener) {
+void NodeDisk::watch_points(std::uint64_t id, FileListener listener) {
   const std::lock_guard lock(state_->mutex);
   state_->listeners[id] = std::move(listener);
 }

@@ -74,7 +74,9 @@ class NodeDisk {
     std::chrono::nanoseconds longest = std::chrono::seconds(2);  // a fault is injected within milliseconds
   };
   void watch_syncs(std::uint64_t id, SyncWatch watch, std::function<void()> seen);
-  void watch_points(std::uint64_t id, PointListener listener);  // these points name no node
+  // Like a PointListener, but no call of the node begins until it returns.
+  using FileListener = std::function<void(const std::string& point, const Hold&, const UndoLog&)>;
+  void watch_points(std::uint64_t id, FileListener listener);
   void unwatch(std::uint64_t id);
   // Lets the syncs go on that wait for a fault. Call it after a signal that a process heeds only between its calls.
   void let_syncs_go();

@@ -78,7 +78,7 @@ struct NodeDisk::State {
     bool seen = false, let_go = false;
   };
   std::map<std::uint64_t, Watched> watches;
-  std::map<std::uint64_t, PointListener> listeners;
+  std::map<std::uint64_t, FileListener> listeners;
   struct FailedSync {
     pid_t process = 0, thread = 0;
     int descriptor = -1;

@@ -286,6 +286,23 @@ UndoLog::Losses UndoLog::lose(bool torn, std::uint64_t draw, Clock::time_point f
   return losses;
 }
 
+bool UndoLog::lose_in_copy(const fs::path& copy, bool torn, std::uint64_t draw) const {
+  const auto is_synced = [](const auto& entry) {
+    return entry.second.writes.empty() && entry.second.dropped.empty() && !entry.second.copy;
+  };
+  if (names_.size() == 0 && std::ranges::all_of(files_, is_synced)) return false;
+  UndoLog twin(copy, copy.native() + ".stash", journaled_);
+  const os::Copies copies = twin.names_.copy_from(names_);
+  for (const auto& [inode, file] : files_) {
+    if (!copies.contains(inode)) continue;
+    if (os::Descriptor descriptor = os::open_file(copies.at(inode), O_RDWR); descriptor.is_open())
+      twin.files_[inode] = {
+          .descriptor = std::move(descriptor), .writes = file.writes, .dropped = file.dropped, .copy = file.copy};
+  }
+  twin.lose(torn, draw);
+  return true;
+}
+
 // Only a search finds them all: any process may have moved or linked the file, or a directory above it.
 void UndoLog::take_back_moved_in(Draw* tear, Clock::time_point failed, Losses& losses) {
   if (std::ranges::none_of(files_, [](const auto& entry) { return entry.second.is_outside; })) return;

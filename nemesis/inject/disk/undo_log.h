@@ -33,6 +33,15 @@
 
 namespace ordeal::nemesis {
 
+// The random choices of a power failure with this seed.
+struct PowerFailureChoices {
+  explicit PowerFailureChoices(std::uint64_t seed) : random(seed) {}
+  std::uint64_t for_next_node() { return random.next_seed(); }  // for UndoLog::lose()
+
+  Draw random;
+  const bool tears = random.heads();  // unless its settings decide that
+};
+
 class UndoLog {
  public:
   using Inode = UnsyncedNames::Inode;
@@ -103,6 +112,9 @@ class UndoLog {
   // these only in part, up to the end of a sector, or all but one page of a file; likewise the first changes of names.
   // The node must not run. `failed`: when the power failed, from which the age of each loss is counted.
   Losses lose(bool torn, std::uint64_t draw, Clock::time_point failed = Clock::now());
+  // Like lose(), but in a new copy of the folder, beside which it needs a stash. The node may run, but no call of it
+  // may begin meanwhile. False: nothing is unsynced, so no copy was made. Throws std::runtime_error.
+  bool lose_in_copy(const std::filesystem::path& copy, bool torn, std::uint64_t draw) const;
 
  private:
   struct File {

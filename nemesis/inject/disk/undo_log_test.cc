@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <random>
 #include <set>
 
 #include "nemesis/inject/testing/temporary_directory.h"
@@ -300,6 +301,41 @@ TEST_F(UndoLogTest, OnlyALaterChangeOfAFolderProtectsTheNamesWithinIt) {
 
 // Nested folders, none of which is ever synced. The journal holds the changes of all files together, and a sync that
 // needs nothing from the journal does not write it.
+std::map<std::string, std::string> files_in(const fs::path& directory) {
+  std::map<std::string, std::string> files;
+  for (const fs::path& file : fs::directory_iterator(directory))
+    files[file.filename()] = os::open_file(file).read_rest();
+  return files;
+}
+
+TEST_F(UndoLogTest, ACopyLosesWhatTheOriginalWouldAndLeavesItUntouched) {
+  std::mt19937_64 random(1);
+  const auto some_name = [&] { return std::string(1, static_cast<char>('a' + random() % 3)); };
+  int with_losses = 0;
+  for (std::uint64_t round = 0; round < 200; ++round) {
+    for (int left = 6; left > 0; --left) {
+      const std::string name = some_name(), other = some_name();
+      const std::uint64_t offset = random() % 1500, length = 1 + random() % 1500;
+      const std::function<void()> changes[] = {[&] { write(name, offset, std::string(length, 'a' + round % 26)); },
+                                               [&] { write(name, offset / 2, other); },
+                                               [&] { cut(name, offset); },
+                                               [&] { rename(name, other); },
+                                               [&] { remove(name); },
+                                               [&] { sync(name); },
+                                               [&] { sync_names(); }};
+      exists(path(name)) ? changes[random() % std::size(changes)]() : create(name);
+    }
+    const auto before = files_in(path(""));
+    const bool torn = round % 2 == 1, is_copied = log_->lose_in_copy(root_ / "copy", torn, round);
+    ASSERT_EQ(files_in(path("")), before) << round;
+    log_->lose(torn, round);
+    ASSERT_EQ(is_copied ? files_in(root_ / "copy") : before, files_in(path(""))) << round;
+    with_losses += files_in(path("")) != before ? 1 : 0;
+    fs::remove_all(root_ / "copy");
+  }
+  EXPECT_GT(with_losses, 100);
+}
+
 TEST(JournaledNames, AreSafeAsSoonAsASyncNeededTheJournalAfterThem) {
   const TemporaryDirectory root;
   struct Case {

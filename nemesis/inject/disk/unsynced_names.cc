@@ -238,6 +238,30 @@ void UnsyncedNames::forget() {
   names_.clear();
 }
 
+os::Copies UnsyncedNames::copy_from(const UnsyncedNames& other) {
+  os::Copies copies;
+  os::copy_sparse(other.root_, root_, copies);
+  os::copy_sparse(other.stash_, stash_, copies);
+  fs::create_directories(stash_);
+  // A path outside both directories gets a stand-in, since the original must stay untouched.
+  const auto here = [&](const fs::path& path) -> fs::path {
+    if (path.empty()) return {};
+    if (is_within(path, other.root_)) return (root_ / path.lexically_relative(other.root_)).lexically_normal();
+    return stash_ / ((is_within(path, other.stash_) ? "" : "outside-") + path.filename().native());
+  };
+  const auto copy_of = [&](const Inode& inode) { return copies.contains(inode) ? inode_of(copies.at(inode)) : inode; };
+  for (const Name& name : other.names_) {
+    names_.push_back({.change = name.change,
+                      .path = here(name.path),
+                      .from = here(name.from),
+                      .kept = here(name.kept),
+                      .moved = copy_of(name.moved),
+                      .displaced = copy_of(name.displaced),
+                      .mode = name.mode});
+  }
+  return copies;
+}
+
 Loss UnsyncedNames::undo_last(Clock::time_point failed) {
   assert(!names_.empty());
   const Name name = std::move(names_.back());

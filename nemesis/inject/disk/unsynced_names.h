@@ -18,12 +18,13 @@
 #include "nemesis/inject/disk/unsynced_writes.h"
 #include "nemesis/plan/loss.h"
 #include "os/descriptor.h"
+#include "os/sparse_copy.h"
 
 namespace ordeal::nemesis {
 
 class UnsyncedNames {
  public:
-  using Inode = std::pair<dev_t, ino_t>;
+  using Inode = os::Inode;
   using Mark = UnsyncedWrites::Mark;
   using Clock = std::chrono::steady_clock;
 
@@ -44,6 +45,10 @@ class UnsyncedNames {
   void all_synced(Mark mark);
   void outside_directory_synced(const Inode& directory);
   void forget();
+
+  // Copies the other's files and stash here, and takes over its changes, to undo them in the copy. Both directories
+  // must not exist yet. Throws std::system_error.
+  os::Copies copy_from(const UnsyncedNames& other);
 
   std::size_t size() const { return names_.size(); }
   Loss undo_last(Clock::time_point failed);  // the age of the loss is counted up to `failed`
