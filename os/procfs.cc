@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
+#include <sstream>
 
 #include "os/descriptor.h"
 
@@ -39,6 +40,17 @@ std::optional<TaskStat> parse_stat(const std::string& line) {
 
 std::optional<TaskStat> read_stat(const std::string& file) {
   return parse_stat(open_file(file).read_rest());
+}
+
+std::chrono::nanoseconds runnable_time(pid_t process) {
+  const std::string tasks = "/proc/" + std::to_string(process) + "/task/";
+  std::chrono::nanoseconds total{0};
+  for (const pid_t thread : ids_in(tasks)) {
+    std::int64_t running = 0, waiting = 0;
+    std::istringstream(open_file(tasks + std::to_string(thread) + "/schedstat").read_rest()) >> running >> waiting;
+    total += std::chrono::nanoseconds(running + waiting);
+  }
+  return total;
 }
 
 }  // namespace ordeal::os

@@ -4,6 +4,7 @@
 
 #include <sys/types.h>
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -27,5 +28,8 @@ struct TaskStat {
 };
 std::optional<TaskStat> parse_stat(const std::string& line);
 std::optional<TaskStat> read_stat(const std::string& file);
+
+// For how long the present threads of the process have run or waited for a CPU.
+std::chrono::nanoseconds runnable_time(pid_t process);
 
 }  // namespace ordeal::os

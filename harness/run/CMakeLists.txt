@@ -10,6 +10,7 @@ harness_library(run
     executor/outcome.cc executor/progress.cc executor/request_steps.cc executor/resource_watch.cc executor/scheduler.cc
     executor/final_write.cc executor/service_probe.cc executor/state_oracle.cc executor/step_keys.cc executor/step_words.cc
     executor/point_source.cc executor/trigger_watch.cc
+    images/crash_images.cc images/image_store.cc images/lone_starts.cc
     load/client_load.cc load/cluster_recovery.cc load/command_load.cc load/run_adapter.cc
     machine/disk_probe.cc machine/machine_watch.cc
     process/failure.cc process/guarded_sandbox.cc process/interruption.cc process/outlive_readers.cc process/program.cc
@@ -24,6 +25,7 @@ ordeal_test(harness_run_test PART_OF harness_cluster_test
     evidence/frozen_copies_test.cc
     executor/executor_test.cc executor/fault_driver_test.cc executor/outcome_test.cc executor/progress_test.cc
     executor/resource_watch_test.cc
+    images/images_test.cc
     load/acknowledged_writes_test.cc load/load_test.cc load/recovery_test.cc load/run_adapter_test.cc
     machine/machine_watch_test.cc
     process/guarded_sandbox_test.cc

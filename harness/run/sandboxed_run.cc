@@ -9,10 +9,12 @@
 #include "harness/record/directory/exchanges_file.h"
 #include "harness/record/directory/points_file.h"
 #include "harness/record/logs/sdk_assertions.h"
+#include "harness/record/results/stored_json.h"
 #include "harness/run/executor/cluster_clients.h"
 #include "harness/run/executor/executor.h"
 #include "harness/run/executor/fault_cutoff.h"
 #include "harness/run/freeze_cluster.h"
+#include "harness/run/images/crash_images.h"
 #include "harness/run/load/run_load.h"
 #include "harness/run/process/interruption.h"
 #include "harness/run/run_life.h"
@@ -88,7 +90,18 @@ class SandboxedRun {
     if (!load_->verify(has_failed) && !has_failed) session_.recorder().record(stage_event(stage::failed));
     session_.end_history();
     enter("stopping");
+    const bool starts_images = test_.policy.takes_images && !has_failed && !session_.lost_a_node();
+    if (starts_images) session_.cluster().stop_all();  // a search would not wait for a clean stop
     session_.stop();
+    if (starts_images) start_on_images();
+  }
+
+  void start_on_images() {
+    enter("starting nodes on crash images");
+    const auto must_stop = [this] {
+      return interrupted() || session_.recorder().now().count() > test_.policy.time_limit_ns;
+    };
+    write_file(working_.path() / images_file, to_json_line(images_.start_nodes(must_stop)));
   }
 
   void record_failed_assertions() {
@@ -236,6 +249,7 @@ class SandboxedRun {
   ClusterClients clients_{script_, session_};
   Load* const background_ = clients_.load();  // nullptr: the script has no clients besides its steps
   std::unique_ptr<RunLoad> load_;
+  CrashImages images_{session_.cluster(), target_, working_.path()};
   FaultCutoff injector_{session_.make_injector(),
                         [this] { return branch_ && session_.recorder().now().count() > branch_->at_ns; }};
   const Environment environment_{
@@ -248,6 +262,10 @@ class SandboxedRun {
       .log = [this](const std::string& line) { session_.say(line); },
       .resources = [this](const nemesis::Node& node) { return session_.cluster().resources(node); },
       .save_points = [this](const std::vector<nemesis::Point>& points) { write_points(working_, points); },
+      .before_file_operation =
+          [this](const nemesis::Node& node, const nemesis::Point& point, const nemesis::UndoLog& disk) {
+            if (test_.policy.takes_images) images_.take(node, point, disk);
+          },
       .before_corruption = [this] { record_failed_assertions(); },
       .faults_are_suspended = [this] { return load_->suspends_faults(); },
       .restart_nodes =

@@ -47,7 +47,7 @@ void NodeProcesses::watch(Node& node, os::Process process) {
     begin_start_steps(node);
   }
   observer_->node_started(node.name());
-  if (listeners_.began) listeners_.began(node.name(), pid);
+  if (listeners_.began && !is_unobserved_) listeners_.began(node.name(), pid);
   const auto await_end = [](NodeProcesses& cluster, Node& watched,
                             std::shared_ptr<ExitWatch> exit) -> asio::awaitable<void> {
     const int status = co_await exit->wait();
@@ -94,7 +94,7 @@ void NodeProcesses::tell_end(Node& node, const NodeExit& exit) {
     const std::lock_guard lock(mutex_);
     exits_.push_back(exit);
   }
-  if (listeners_.exit) listeners_.exit(exit);
+  if (listeners_.exit && !is_unobserved_) listeners_.exit(exit);
   {
     const std::lock_guard lock(mutex_);
     node.running = false;

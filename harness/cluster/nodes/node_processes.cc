@@ -191,7 +191,7 @@ nemesis::NodeDisk* NodeProcesses::disk(const nemesis::Node& node) const {
 }
 
 void NodeProcesses::report_outside_file(const nemesis::OutsideFile& file) const {
-  if (!listeners_.outside_file) return;
+  if (!listeners_.outside_file || is_unobserved_) return;
   nemesis::OutsideFile shown = file;
   shown.path = printable(file.path);
   // In a container, an older file comes from the image, which no run changes.

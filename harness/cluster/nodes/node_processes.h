@@ -93,6 +93,8 @@ class NodeProcesses : public nemesis::Cluster {
   // Sends SIGCONT and the target's stop signal to every node, and SIGKILL to what is left after `grace`. These exits
   // are expected. Returns the nodes that had to be killed. Afterwards nothing can be started.
   virtual std::vector<nemesis::Node> stop_all(std::chrono::milliseconds grace = std::chrono::seconds(5));
+  // After stop_all(): starts the node again, on whatever its data directory holds now. No listener is called any more.
+  void start_alone(const nemesis::Node& node);
   // Makes sure that data_folder() holds what the node has on disk now.
   virtual void fetch_data(const nemesis::Node& /*node*/) {}
   virtual ResourceUsage resources(const nemesis::Node& node) const;
@@ -229,7 +231,7 @@ class NodeProcesses : public nemesis::Cluster {
   const RunClock clock_;
   const Listeners listeners_;
   std::atomic<int> next_number_;
-  std::atomic<bool> controls_clocks_ = false, intercepts_reads_ = false;
+  std::atomic<bool> controls_clocks_ = false, intercepts_reads_ = false, is_unobserved_ = false;
   std::vector<std::unique_ptr<Node>> nodes_;  // elements are never added or removed later
   std::shared_ptr<ClusterAccess> access_;
   std::unique_ptr<GroupWatch> group_watch_;

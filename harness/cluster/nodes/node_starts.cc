@@ -49,6 +49,15 @@ void NodeProcesses::start(const nemesis::Node& name) {
   launch_one(node);
 }
 
+void NodeProcesses::start_alone(const nemesis::Node& name) {
+  Node& node = at(name);
+  const std::lock_guard one_at_a_time(starting_);
+  is_unobserved_ = true;
+  closed_ = false;
+  if (node.disk) node.disk->forget();
+  launch_one(node);
+}
+
 // The caller must hold starting_.
 void NodeProcesses::launch_one(Node& node) {
   require_startable(node);

@@ -27,6 +27,8 @@ struct Policy {
   bool accepts_new_client = false;
   // A run that only missed a state gets a second attempt, since a directed test depends on a narrow order of events.
   bool repeats_after_miss = false;
+  // Takes crash images at the file operations that it lists, and starts the nodes on them at the end (crash_images.h).
+  bool takes_images = false;
 
   // The user chooses these:
   bool keep_going = false;                 // after a violation

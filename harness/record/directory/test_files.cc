@@ -29,7 +29,7 @@ BOOST_DESCRIBE_STRUCT(TestManifest, (), (build, command, clock, policy, known, k
 BOOST_DESCRIBE_STRUCT(TestClock, (), (is_simulated, recorded))
 BOOST_DESCRIBE_STRUCT(Policy, (),
                       (is_schedule, checks_steps, min_operations, stops_at_crash, accepts_new_client,
-                       repeats_after_miss, keep_going, time_limit_ns, compact))
+                       repeats_after_miss, takes_images, keep_going, time_limit_ns, compact))
 
 namespace {
 

@@ -36,6 +36,10 @@ std::vector<Disturbance::Kind> kinds_that_suit(const nemesis::Event& point) {
 
 }  // namespace
 
+std::uint64_t Disturbance::seed() const {
+  return std::hash<std::string>()(to_string(*this)) % 1'000'000;
+}
+
 Disturbance survey_of(nemesis::EventKind points) {
   return {Disturbance::Kind::none, {.kind = points, .count = most_events}};
 }
@@ -100,10 +104,7 @@ std::vector<script::Inject> faults_of(const Disturbance& disturbance, const scri
     case restart:
       return {{.fault = nemesis::Kill{}, .nodes = node, .duration = instant}};
     case torn_restart:
-      return {{.fault = PowerFailure{{}, Torn::yes},
-               .nodes = node,
-               .seed = std::hash<std::string>()(to_string(disturbance)) % 1'000'000,
-               .duration = instant}};
+      return {{.fault = PowerFailure{{}, Torn::yes}, .nodes = node, .seed = disturbance.seed(), .duration = instant}};
     case blackout: {
       const script::Inject failure{.fault = PowerFailure{{}, Torn::no}, .nodes = voters, .duration = instant};
       if (voters.size() <= 2) return {failure};

@@ -38,6 +38,7 @@ struct Disturbance {
 
   bool ends_by_itself() const { return kind > Kind::power_failure; }
   bool tests_durability() const { return !ends_by_itself() || kind == Kind::blackout || kind == Kind::request; }
+  std::uint64_t seed() const;  // of a torn power failure
   // A crash at a message hits the sender, which may not have stored what it has promised.
   const std::string& node() const { return kind < Kind::stall && !point.sender.empty() ? point.sender : point.node; }
 };
