@@ -316,13 +316,14 @@ TEST_F(UndoLogTest, ACopyLosesWhatTheOriginalWouldAndLeavesItUntouched) {
     for (int left = 6; left > 0; --left) {
       const std::string name = some_name(), other = some_name();
       const std::uint64_t offset = random() % 1500, length = 1 + random() % 1500;
-      const std::function<void()> changes[] = {[&] { write(name, offset, std::string(length, 'a' + round % 26)); },
-                                               [&] { write(name, offset / 2, other); },
-                                               [&] { cut(name, offset); },
-                                               [&] { rename(name, other); },
-                                               [&] { remove(name); },
-                                               [&] { sync(name); },
-                                               [&] { sync_names(); }};
+      const std::function<void()> changes[] = {
+          [&] { write(name, offset, std::string(length, static_cast<char>('a' + round % 26))); },
+          [&] { write(name, offset / 2, other); },
+          [&] { cut(name, offset); },
+          [&] { rename(name, other); },
+          [&] { remove(name); },
+          [&] { sync(name); },
+          [&] { sync_names(); }};
       exists(path(name)) ? changes[random() % std::size(changes)]() : create(name);
     }
     const auto before = files_in(path(""));
