@@ -228,6 +228,36 @@ class Property(Project):
                 return print(f"checked the seeds {first} to {seed}")
 
 
+class Images(Project):
+    def images(self, code, traits, says, nodes=1):
+        self.build("rewrites-index", *traits)
+        for clock in [], ["--deterministic"]:
+            with self.subTest(clock):
+                self.expect(code, "scenario", self.scenario(write(1), write(2), nodes=nodes), "--sweep", "--images",
+                            *clock, says=says)
+
+    def test_a_run_confirms_that_a_node_cannot_start_after_a_crash(self):
+        self.images(1, ["checks-index"], r"the index is incomplete.* [1-9]\d* confirmed by a run, 0 not")
+
+    def test_a_node_that_tolerates_the_same_files_passes(self):
+        self.images(0, [], r"(\d+) of \1 crash points were tried .* No image showed a symptom")
+
+    def test_an_image_alone_fails_nothing(self):
+        self.images(0, ["checks-index", "repairs-index"], "not confirmed: .* the cluster recovered.* 0 confirmed", nodes=3)
+
+    def test_a_node_that_needs_its_peers_is_no_candidate(self):
+        self.images(2, ["needs-peer"], "of no use .* No image showed a symptom", nodes=3)
+
+    def test_a_campaign_reports_the_confirming_run_in_real_time(self):
+        self.target(nodes=1)
+        campaign = "campaign", self.save("night", {"plans": [{"scenario": "images", "aim": ["replication"]}],
+                                                   "explain": "no", "keep": {"free": "1MiB"}})
+        self.build("rewrites-index", "checks-index")
+        self.expect(1, *campaign, "--real-time", says="FAILED images.* Crash images: FAILED")
+        self.build("rewrites-index")
+        self.expect(0, *campaign, "--real-time", says=r"Crash images: (\d+) of \1 crash points")
+
+
 class Campaigns(Project):
     def sweep(self, code, test, *flags, says=""):
         self.expect(code, "scenario", test, "--sweep", "--jobs=1", *flags, says=says)
@@ -256,6 +286,13 @@ class Campaigns(Project):
             self.build("needs-ipc", trait)
             self.expect(code, *self.campaign(self.scenario(write(1)), full_disk, deterministic="auto"),
                         says="repeating run 2 in real time")
+
+    def test_a_sweep_tries_only_what_it_is_aimed_at(self):
+        self.build("rewrites-index", "checks-index")
+        test = self.scenario(write(1))
+        self.sweep(0, test, "--aim=rename", "--aim=restart", says="All 2 disturbances aimed at rename and restart")
+        self.sweep(1, test, "--aim=write index", says="the index is incomplete")
+        self.sweep(2, test, "--aim=unlink", says='no disturbance matches the aim "unlink"')
 
     def test_a_failure_of_an_earlier_sweep_counts(self):
         self.build("ignores-errors")

@@ -21,7 +21,8 @@ harness_library(campaign
     summary/bug_files.cc summary/bug_identity.cc summary/bug_words.cc summary/shared_traits.cc
     summary/known_failures.cc summary/outcome.cc summary/regressions.cc summary/summary_html.cc
     summary/search_depth.cc summary/summary_texts.cc summary/trend_plot.cc
-    sweep/attempts.cc sweep/campaign_sweeps.cc sweep/journal.cc sweep/run_sweep.cc sweep/sweep.cc sweep/sweep_report.cc
+    sweep/attempts.cc sweep/campaign_sweeps.cc sweep/confirmations.cc sweep/journal.cc sweep/run_sweep.cc
+    sweep/sweep.cc sweep/sweep_report.cc
   LINK harness_study SQLite::SQLite3)
 
 ordeal_test(harness_campaign_test PART_OF harness_test

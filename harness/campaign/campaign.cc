@@ -51,7 +51,8 @@ void add_scenarios(const Setting& setting, const CampaignPlan& entry, const fs::
                      .is_scenario = true,
                      .weight = entry.weight,
                      .share = entry.share,
-                     .times = entry.times});
+                     .times = entry.times,
+                     .aims = entry.aims});
     return;
   }
   std::vector<fs::path> files;
@@ -107,8 +108,8 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, int depth, std::ve
       keys.add("scenario", a_string(),
                "Name or path of a [scenario](scenario.md); `all` for every shipped scenario; `random`, `theme`, "
                "`storm` or `storage` for generated scenarios; `growth` for the search for [resource "
-               "leaks](shipped-scenarios.md#growth-scenarios); `sweep` for the next run of a "
-               "[sweep](../guides/sweeps.md#campaigns)");
+               "leaks](shipped-scenarios.md#growth-scenarios); `sweep` or `images` for the next run of a "
+               "[sweep](../guides/sweeps.md#campaigns), without or with crash images");
   const Given campaign = keys.add("campaign", a_string(),
                                   "Name or path of another campaign, whose `plans` are included. `weight` multiplies "
                                   "their weights");
@@ -133,6 +134,10 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, int depth, std::ve
            "Overrides for a plan, as for `ordeal run --set`, such as `[nodes=3, duration=30s]`");
   keys.add("each-fault", each_fault, a_boolean(),
            "Expand the plan into one plan per kind of fault that the target supports. These plans share the weight");
+  keys.add("aim", plan.aims, a_list(a_string(), "[snapshot-save, rename]"),
+           "Limit a sweep to an [activity, a file or a kind of operation](../guides/sweeps.md#long-sweeps)");
+  keys.reject_key_if(!scenario || !source_named(scenario->node.text).is_sweep,
+                     "applies only to the scenarios `sweep` and `images`; remove the key");
   if (campaign) return add_campaign(*campaign, plan.weight, configs, depth, plans);
   if (scenario) return add_scenarios(*scenario, plan, configs / "scenarios", plans);
   if (!file) return keys.require("plan", "specify a plan or a scenario, such as {plan: quickstart} or {scenario: all}");

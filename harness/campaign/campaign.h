@@ -43,6 +43,7 @@ struct CampaignPlan {
   double share = 0;                                        // of the CPU time (cpu_shares.h); 0: only the weight counts
   std::vector<std::string> set{};                          // overrides, as for `ordeal run --set`
   int times = 0;                                           // no more than so often on each build; 0: without an end
+  std::vector<std::string> aims{};                         // of a sweep, as in SweepOptions
   std::chrono::nanoseconds timeout = RunLimits().timeout;  // of a generated script, on the slowest build
   std::map<std::size_t, PlanFit> fits{};                   // by build; parse_campaign() leaves it empty
 

@@ -78,7 +78,7 @@ Campaign load_campaign(const CampaignRequest& flags) {
   if (flags.deterministic || flags.real_time) campaign.mixes_modes = false;
   if (flags.real_time) {
     campaign.deterministic = false;
-    std::erase_if(campaign.plans, [](const CampaignPlan& plan) { return plan.source().is_sweep; });
+    std::erase_if(campaign.plans, [](const CampaignPlan& plan) { return plan.source().needs_simulation(); });
     if (campaign.plans.empty())
       throw ConfigError("--real-time: the campaign has only a sweep, which needs deterministic mode");
   }

@@ -11,7 +11,7 @@ CpuShares::CpuShares(const Campaign& campaign) {
   const double sweep_part = std::pow(std::min(1.0, campaign.budget / budget_for_sweeps), 2);
   for (std::size_t index = 0; index < campaign.plans.size() && campaign.seeds.empty(); ++index) {
     const CampaignPlan& plan = campaign.plans[index];
-    if (plan.share > 0) accounts_[index].share = (plan.source().is_sweep ? sweep_part : 1) * plan.share;
+    if (plan.share > 0) accounts_[index].share = (plan.source().needs_simulation() ? sweep_part : 1) * plan.share;
   }
 }
 

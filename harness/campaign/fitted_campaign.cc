@@ -179,7 +179,7 @@ void fit_campaign(Campaign& campaign, std::size_t build, const std::filesystem::
 SimulationTrial try_simulation(Campaign& campaign, std::size_t build, const std::filesystem::path& directory) {
   std::optional<SimulationTrial> trial;
   for (CampaignPlan& plan : campaign.plans) {
-    if (!plan.source().is_sweep && !(campaign.mixes_modes && plan.is_scenario)) continue;
+    if (!plan.source().needs_simulation() && !(campaign.mixes_modes && plan.is_scenario)) continue;
     PlanFit& fit = plan.fits.at(build);
     if (!trial) trial = campaign.deterministic ? SimulationTrial() : simulate_briefly(fit.source, directory);
     fit.can_simulate = trial->can_simulate;

@@ -123,7 +123,7 @@ class LocalCampaign {
 
   // The journal of a sweep also holds the failures that earlier commands have found in the same build.
   void add_earlier_sweep_failures() {
-    for (const auto& [build, sweep] : scheduler_.sweeps()) {
+    for (const auto& [place, sweep] : scheduler_.sweeps()) {
       for (const auto& [key, failure] : sweep.report().failures) {
         const RunDirectory directory(sweep.directory() / failure.result.run);
         const bool is_kept = fs::exists(directory.results());
@@ -133,15 +133,16 @@ class LocalCampaign {
         results.verdict = static_cast<checker::Verdict>(failure.result.verdict);
         complete_stored(results);
         ledger_.add({"earlier sweep",
-                     campaign_.builds[build].name,
+                     campaign_.builds[place.second].name,
                      is_kept ? directory.path() : "",
                      {RunStatus::failed, RunEnd::checked, failure.result.reason, results}});
       }
     }
   }
 
-  // False: the run needs the simulator, as when it stalls a thread.
+  // False: the run needs the simulator, as when it stalls a thread, or it is one of a sweep and the time is up.
   bool repeat_in_real_time(RunSpec run, const RunOutcome& outcome) try {
+    if (source_named(running_.at(run.id).plan).is_sweep && spent() > campaign_.budget) return false;
     require_venue(run.test.script, run.test.target.target, /*is_simulated=*/false);
     options_.say(fmt::format("repeating run {} in real time, because its simulation did not finish: {}", run.id,
                              outcome.reason));

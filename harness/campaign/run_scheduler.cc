@@ -63,8 +63,9 @@ NumberedRun RunScheduler::assign_by_share(NumberedRun first) {
     return first;
   }
   const auto is_ready = [&](std::size_t plan) {
-    return !is_sweep({.plan = plan}) ||
-           std::ranges::any_of(sweeps_, [](auto& entry) { return entry.second.has_next(); });
+    return !is_sweep({.plan = plan}) || std::ranges::any_of(sweeps_, [&](auto& entry) {
+      return entry.first.first == plan && entry.second.has_next();
+    });
   };
   first.plan = shares_.next(is_ready).value_or(first.plan);
   shares_.take_turn(first.plan);
@@ -81,7 +82,7 @@ void RunScheduler::schedule_round(const NumberedRun& first, std::uint64_t spare_
     if (done_.contains(run.number)) {
       begun_seeds[target] = done_.at(run.number).seed;
     } else if (is_sweep(run)) {
-      if (sweeps_.contains(run.build) && sweeps_.at(run.build).has_next()) queue_.push_back({.run = run});
+      if (sweeps_.contains({run.plan, run.build}) && sweep_of(run).has_next()) queue_.push_back({.run = run});
     } else if (!options_.missing.contains(run.build)) {
       groups[target].push_back({.run = run});
     }
@@ -104,7 +105,8 @@ void RunScheduler::schedule_round(const NumberedRun& first, std::uint64_t spare_
 }
 
 bool RunScheduler::should_simulate(const ScheduledRun& next) {
-  if (campaign_.deterministic || is_sweep(next.run)) return true;
+  if (campaign_.deterministic) return true;
+  if (is_sweep(next.run)) return campaign_.plans[next.run.plan].source().needs_simulation();
   return simulations_.includes(next.run.number - next.run.build) && next.profile.suits_simulation &&
          campaign_.plans[next.run.plan].fits.at(next.run.build).can_simulate;
 }
@@ -117,7 +119,7 @@ RunSpec RunScheduler::start(std::chrono::nanoseconds left, std::chrono::nanoseco
   queue_.pop_front();
   next.is_simulated = should_simulate(next);
   simulations_.running = std::ranges::count_if(running_, [](const auto& entry) { return entry.second.is_simulated; });
-  RunSpec spec = is_sweep(next.run) ? sweeps_.at(next.run.build).start(next.run.number) : spec_of(next);
+  RunSpec spec = is_sweep(next.run) ? sweep_of(next.run).start(next.run.number, left) : spec_of(next);
   if (next.is_simulated && !campaign_.deterministic)  // the batch multiplies this timeout
     spec.limits.timeout = std::min(spec.limits.timeout, left + std::chrono::seconds(30)) / slowest_simulation;
   return spec;
@@ -149,7 +151,7 @@ RunSpec RunScheduler::spec_of(const ScheduledRun& next) const {
 
 void RunScheduler::interpret(std::uint64_t number, const std::filesystem::path& directory, RunOutcome& outcome) {
   const ScheduledRun& ended = running_.at(number);
-  if (is_sweep(ended.run)) sweeps_.at(ended.run.build).finish(number, directory, outcome);
+  if (is_sweep(ended.run)) sweep_of(ended.run).finish(number, directory, outcome);
   const bool has_met_limit = outcome.status == RunStatus::harness_failure && outcome.end != RunEnd::crashed;
   if (!has_met_limit || !chose_to_simulate(number)) return;
   outcome.status = RunStatus::inconclusive;

@@ -64,6 +64,7 @@ class RunScheduler {
   NumberedRun assign_by_share(NumberedRun first);
   void schedule_round(const NumberedRun& first, std::uint64_t spare_bytes);
   bool is_sweep(const NumberedRun& run) const { return campaign_.plans[run.plan].source().is_sweep; }
+  Sweep& sweep_of(const NumberedRun& run) { return sweeps_.at({run.plan, run.build}); }
   bool should_simulate(const ScheduledRun& next);
   RunSpec spec_of(const ScheduledRun& next) const;
 

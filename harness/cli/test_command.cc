@@ -38,7 +38,8 @@ struct TestFlags {
   Suite suite{};
   bool steps = false;
   unsigned count = 1;
-  bool sweeps = false, resumes = false;
+  bool sweeps = false, takes_images = false, resumes = false;
+  std::vector<std::string> aims{};
   std::string budget{}, shard{}, known{};
 
   Calibrator::Options calibrator() const {
@@ -68,12 +69,14 @@ int with_calibration_failures(int exit_code, TestImporter& importer, const std::
 
 int sweep_scenarios(const TestFlags& flags, const std::vector<std::string>& names) {
   SweepLimits limits{.batch = {.jobs = flags.suite.jobs}, .keeps_going = flags.request.keep_going};
-  if (!flags.budget.empty()) limits.budget = duration_of_flag("--budget", flags.budget, "90s or 8h");
+  if (!flags.budget.empty())
+    limits.deadline = std::chrono::steady_clock::now() + duration_of_flag("--budget", flags.budget, "90s or 8h");
   SweepOptions options{.store = flags.request.store,
                        .shard = shard_of(flags.shard),
                        .resumes = flags.resumes,
-                       .tries_pairs = limits.budget.has_value()};
-  SweepSubject sweep;
+                       .tries_pairs = limits.deadline.has_value(),
+                       .aims = flags.aims};
+  SweepSubject sweep{.takes_images = flags.takes_images};
   TestImporter importer(flags.calibrator());
   for (const std::string& name : names) {
     TestRequest request = flags.request;
@@ -83,7 +86,7 @@ int sweep_scenarios(const TestFlags& flags, const std::vector<std::string>& name
     const Test& test = sweep.test = importer.load(request);
     if (source_named(name).generate == generate::random_script) {
       if (!request.overrides.empty()) throw ConfigError("--set: a sweep of `random` chooses its own settings");
-      std::ranges::move(generate::short_scripts(test.seed(), test.target.target), std::back_inserter(sweep.scripts));
+      std::ranges::move(generated_scripts(test, flags.takes_images), std::back_inserter(sweep.scripts));
     } else if (test.unsupported.empty()) {
       sweep.scripts.push_back(generate::as_swept(test.script));
     } else if (!flags.suite.may_skip) {
@@ -237,6 +240,15 @@ void add_test_flags(CLI::App& app, TestFlags& flags) {
   app.add_flag("--sweep", flags.sweeps,
                "Repeat a scenario deterministically, with one disturbance at each file operation, message and thread")
       ->excludes("--run-dir", "--matrix", "--test-count", "--json", "--steps", "--time-limit");
+  app.add_flag("--images", flags.takes_images,
+               "Sweep with crash images: start each node alone on what a crash at each file operation would leave")
+      ->needs("--sweep");
+  app.add_option(
+         "--aim", flags.aims,
+         "Sweep only this activity, file or kind of operation, such as snapshot-save or rename; repeat it to narrow")
+      ->type_name("TEXT")
+      ->allow_extra_args(false)
+      ->needs("--sweep");
   app.add_option("--budget", flags.budget,
                  "End a sweep after this time, and spend what is left on pairs of disturbances")
       ->type_name("DURATION")
@@ -249,7 +261,7 @@ void add_test_flags(CLI::App& app, TestFlags& flags) {
   group_flags(app, "Execution", {"--schedule", "--without", "--keep-going", "--calibration", "--jobs"});
   group_flags(app, "Output", {"--compact", "--store", "--run-dir", "--pcap", "--steps"});
   group_flags(app, "Mutants", {"--matrix", "--mutants"});
-  group_flags(app, "Sweeps", {"--sweep", "--budget", "--shard", "--resume"});
+  group_flags(app, "Sweeps", {"--sweep", "--images", "--aim", "--budget", "--shard", "--resume"});
 }
 
 }  // namespace

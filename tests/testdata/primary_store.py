@@ -83,7 +83,21 @@ class Node:
         os.makedirs("started", exist_ok=True)
         sync(".")
 
+    def reaches_peer(self):
+        network, host = sys.argv[2].rsplit(".", 1)
+        probe = socket.socket()
+        probe.settimeout(0.1)
+        return probe.connect_ex((f"{network}.{int(host) + 1}", PORT)) == 0
+
+    def check_index(self):
+        is_damaged = "checks-index" in TRAITS and os.path.exists("index") and open("index").read() != "complete"
+        if is_damaged and not ("repairs-index" in TRAITS and self.reaches_peer()):
+            panic("the index is incomplete")
+        if "needs-peer" in TRAITS and self.name == "n1" and self.has_restarted and not self.reaches_peer():
+            end_with("FATAL no peer responds")
+
     def report(self):
+        self.check_index()
         if "reopens" in TRAITS:
             os.close(os.open(os.devnull, os.O_WRONLY))
         if "calls-32-bit" in TRAITS:
@@ -203,6 +217,10 @@ class Node:
                     file.write(value)
                 sync("next")
                 os.rename("next", "key-" + key)
+                if "rewrites-index" in TRAITS:
+                    with open("index", "w") as file:
+                        file.write("complete")
+                    sync("index")
             except OSError:
                 if "needs-ipc" in TRAITS:
                     __import__("ctypes").CDLL(None).msgctl(-1, 0, None)

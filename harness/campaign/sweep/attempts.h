@@ -24,6 +24,7 @@ struct SweepAttempt {
   std::string context{};      // the part of the class by which other nodes and scripts are compared
   bool hits_subject = false;  // of its script; such attempts come first
   bool was_tried = false;
+  std::string symptom{};  // of the crash image that it is to confirm, if any
 
   bool is_survey() const { return disturbances.back().kind == generate::Disturbance::Kind::none; }
   std::string key() const;  // unique within a sweep

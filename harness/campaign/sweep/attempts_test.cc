@@ -5,6 +5,7 @@
 #include <fstream>
 #include <set>
 
+#include "harness/campaign/sweep/confirmations.h"
 #include "harness/campaign/sweep/sweep_report.h"
 #include "harness/record/directory/test.h"
 #include "nemesis/inject/process/thread_points.h"
@@ -50,6 +51,35 @@ TEST(SweepAttempts, PostponeACrashThatLeavesTheSameFilesAsOneAtASync) {
     if (attempt.round > 1) postponed.push_back(std::string(name_of(last.kind)) + ": " + last.point.text);
   }
   EXPECT_THAT(postponed, ::testing::ElementsAre("power failure: write a", "kill: rename b", "power failure: rename b"));
+}
+
+TEST(Confirmations, TryOneCandidateOfEachSymptomUntilOneFailsOrThreeDoNot) {
+  const std::vector<nemesis::Point> points{{"L", "a"}, {"L", "b"}, {"L", "c"}, {"L", "d"}, {"L", "e"}, {"L", "f"}};
+  const std::vector<SweepAttempt> attempts = attempts_on_raftd(nemesis::EventKind::file_operation, points).attempts;
+  ImageResults images;
+  for (const SweepAttempt& attempt : attempts) {
+    const generate::Disturbance& crash = attempt.disturbances.back();
+    if (crash.kind == generate::Disturbance::Kind::restart && crash.point.text != "f")
+      images.candidates.push_back({to_string(crash), crash.point.text == "e" ? "logs an alarm" : "exits"});
+  }
+  using enum RunStatus;
+  const std::pair<std::map<std::string, RunStatus>, std::string> cases[] = {
+      {{}, "ae"},
+      {{{"a", passed}}, "abe"},
+      {{{"a", passed}, {"b", failed}}, "abe"},
+      {{{"a", passed}, {"b", inconclusive}, {"c", passed}, {"e", passed}}, "abce"}};
+  for (const auto& [ended, expected] : cases) {
+    std::map<std::string, SweepResult> results;
+    for (const auto& [point, status] : ended) results[point].status = static_cast<int>(status);
+    const auto result_of = [&](const SweepAttempt& attempt) {
+      const auto found = results.find(attempt.disturbances.back().point.text);
+      return found == results.end() ? nullptr : &found->second;
+    };
+    std::string chosen;
+    for (const SweepAttempt& attempt : confirmations(candidates_among(attempts, images), result_of))
+      chosen += attempt.disturbances.back().point.text;
+    EXPECT_EQ(chosen, expected);
+  }
 }
 
 TEST(SweepAttempts, BeginWithTheNodeWhoseStateWasPrepared) {

@@ -11,15 +11,22 @@ namespace ordeal::harness {
 CampaignSweeps open_sweeps(const Campaign& campaign, SweepOptions options) {
   CampaignSweeps sweeps;
   options.runs_between_surveys = 10;
-  for (const CampaignPlan& plan : campaign.plans) {
+  std::map<std::string, int> owners;
+  for (std::size_t position = 0; position < campaign.plans.size(); ++position) {
+    const CampaignPlan& plan = campaign.plans[position];
+    const RunSource& source = plan.source();
     for (const auto& [build, fit] : plan.fits) {
-      if (!plan.source().is_sweep || !fit.can_simulate) continue;
+      if (!source.is_sweep || (source.needs_simulation() && !fit.can_simulate)) continue;
       TestRequest request = fit.source.request;
-      request.seed = 0;              // the same scripts in every campaign, so that each continues the one before
-      request.deterministic = true;  // so what the machine lacks in real time does not matter
+      request.seed = 0;  // the same scripts in every campaign, so that each continues the one before
+      request.deterministic |= source.needs_simulation();  // so what the machine lacks in real time does not matter
       const Test test = fit.source.load(request);
       options.owner = fmt::format("{}-build-{}", campaign.name, build + 1);
-      sweeps.try_emplace(build, SweepSubject{test, generate::short_scripts(test.seed(), test.target.target)}, options);
+      if (const int twin = ++owners[plan.name + options.owner]; twin > 1) options.owner += fmt::format("-{}", twin);
+      options.aims = plan.aims;
+      sweeps.try_emplace({position, build},
+                         SweepSubject{test, generated_scripts(test, source.takes_images), source.takes_images},
+                         options);
     }
   }
   return sweeps;
@@ -27,11 +34,12 @@ CampaignSweeps open_sweeps(const Campaign& campaign, SweepOptions options) {
 
 void write_sweep_pages(const Campaign& campaign, const CampaignSweeps& sweeps, const Shard& shard,
                        const std::filesystem::path& directory) {
-  for (const auto& [build, sweep] : sweeps) {
+  for (const auto& [place, sweep] : sweeps) {
+    const auto [plan, build] = place;
     SweepReport report = sweep.report();
     for (auto& [key, failure] : report.failures) failure.result.run.clear();  // the campaign's page has the links
-    const std::string stem = directory / fmt::format("{}{}-{}", sweep_page_prefix, build + 1, shard.k);
-    std::string title = "Sweep";
+    const std::string stem = directory / fmt::format("{}{}-{}-{}", sweep_page_prefix, plan + 1, build + 1, shard.k);
+    std::string title = report.images ? "Crash images" : "Sweep";
     if (campaign.builds.size() > 1) title += " of " + campaign.builds[build].name;
     if (shard.n > 1) title += fmt::format(", shard {}", shard.k);
     write_file(stem + ".html", report.html());

@@ -1,5 +1,5 @@
-// The sweeps of a campaign: one for each build that can be simulated. Their runs are ordinary runs of the campaign.
-// Their pages are files in its directory, which a merge of shards copies. One thread.
+// The sweeps of a campaign: one for each such entry and each build that can run it. Their runs are ordinary runs of the
+// campaign. Their pages are files in its directory, which a merge of shards copies. One thread.
 
 #pragma once
 
@@ -12,7 +12,7 @@
 
 namespace ordeal::harness {
 
-using CampaignSweeps = std::map<std::size_t, Sweep>;  // by build
+using CampaignSweeps = std::map<std::pair<std::size_t, std::size_t>, Sweep>;  // by plan and build
 
 inline constexpr std::string_view sweep_page_prefix = "sweep-";
 

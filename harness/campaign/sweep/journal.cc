@@ -13,7 +13,7 @@
 
 namespace ordeal::harness {
 
-BOOST_DESCRIBE_STRUCT(SweepResult, (), (key, status, reason, fingerprint, run, points, verdict, failures))
+BOOST_DESCRIBE_STRUCT(SweepResult, (), (key, status, reason, fingerprint, run, points, verdict, failures, images))
 
 std::string SweepResult::failure_key() const {
   std::string all = failures.empty() ? fingerprint : std::to_string(static_cast<int>(urgency_of(failures.front())));

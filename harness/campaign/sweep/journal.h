@@ -5,11 +5,13 @@
 
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "harness/campaign/build_identity.h"
+#include "harness/record/directory/images_file.h"
 #include "harness/run/run_outcome.h"
 #include "nemesis/inject/point.h"
 #include "os/descriptor.h"
@@ -24,6 +26,7 @@ struct SweepResult {
   std::vector<nemesis::Point> points{};  // of a survey
   int verdict = 0;                       // a checker::Verdict
   std::vector<RunFailure> failures{};
+  std::optional<ImageResults> images{};  // of a survey that has taken some
 
   // Equal for runs with the same failures. It begins with their urgency, so that safety violations sort first.
   std::string failure_key() const;

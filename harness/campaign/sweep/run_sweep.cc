@@ -13,12 +13,21 @@
 namespace ordeal::harness {
 namespace {
 
+std::optional<std::chrono::nanoseconds> time_left(const SweepLimits& limits) {
+  return limits.deadline ? std::optional(*limits.deadline - std::chrono::steady_clock::now()) : std::nullopt;
+}
+
+BatchOptions batch_until_deadline(const SweepLimits& limits) {
+  return limits.deadline ? limits.batch.within(*time_left(limits)) : limits.batch;
+}
+
 void show_sweep_progress(const Sweep& sweep, std::chrono::nanoseconds spent, std::size_t runs,
-                         const std::optional<std::chrono::nanoseconds>& budget) {
+                         const std::optional<std::chrono::nanoseconds>& until_deadline) {
   const SweepReport report = sweep.report();
+  if (report.images) return os::log_info("{}", report.headline());
   if (report.singles.total == 0) return os::log_info("listing the points: {} left", counted(report.gaps.size(), "run"));
   const std::chrono::nanoseconds estimate = spent / runs * sweep.queued_runs();
-  const auto left = std::max<std::chrono::nanoseconds>(budget ? *budget - spent : estimate, std::chrono::seconds(1));
+  const auto left = std::max<std::chrono::nanoseconds>(until_deadline.value_or(estimate), std::chrono::seconds(1));
   os::log_info("{} About {} left.", report.headline(), duration_text(left));
 }
 
@@ -31,7 +40,9 @@ void execute_sweep(Sweep& sweep, const SweepLimits& limits) {
   std::size_t started = 0;
   bool must_stop = false;
   const auto next = [&](std::size_t) {
-    return sweep.has_next() ? std::optional(sweep.start(started++)) : std::nullopt;
+    // A run that the deadline kills would lose the results of its crash images.
+    const std::chrono::nanoseconds left = time_left(limits).value_or(std::chrono::hours(1)) * 4 / 5;
+    return sweep.has_next() ? std::optional(sweep.start(started++, left)) : std::nullopt;
   };
   const auto finished = [&](const RunSpec& run, RunOutcome outcome) {
     const bool has_failed = outcome.status == RunStatus::failed;
@@ -44,10 +55,10 @@ void execute_sweep(Sweep& sweep, const SweepLimits& limits) {
     must_stop |= !limits.keeps_going && (has_failed || outcome.status == RunStatus::harness_failure);
     if (Clock::now() < shown + std::chrono::seconds(20)) return;
     shown = Clock::now();
-    show_sweep_progress(sweep, shown - began, started, limits.budget);
+    show_sweep_progress(sweep, shown - began, started, time_left(limits));
   };
   run_batch({.next = next, .finished = finished, .should_stop = [&] { return must_stop; }},
-            limits.budget ? limits.batch.within(*limits.budget) : limits.batch);
+            batch_until_deadline(limits));
 }
 
 std::optional<Rate> repeat_in_real_time(Test test, const RunDirectory& run, const BatchOptions& batch) {
@@ -61,17 +72,19 @@ std::optional<Rate> repeat_in_real_time(Test test, const RunDirectory& run, cons
 }  // namespace
 
 ExitCode run_sweep(const SweepSubject& subject, const SweepOptions& options, const SweepLimits& limits) {
+  const bool is_simulated = !subject.takes_images || subject.test.clock.is_simulated;
   for (const generate::SweptScript& swept : subject.scripts)
-    require_venue(swept.script, subject.test.target.target, /*is_simulated=*/true);
+    require_venue(swept.script, subject.test.target.target, is_simulated);
   Sweep sweep(subject, options);
   execute_sweep(sweep, limits);
   SweepReport report = sweep.report();
   for (auto& [key, failure] : report.failures) {
     const auto needs_simulation = [](const auto& one) { return one.point.kind == nemesis::EventKind::thread; };
     const RunDirectory run(sweep.directory() / failure.result.run);
-    if (!failure.first.disturbances.empty() && std::ranges::none_of(failure.first.disturbances, needs_simulation) &&
-        exists(run.results()))
-      failure.in_real_time = repeat_in_real_time(subject.test_of(failure.first), run, limits.batch);
+    const BatchOptions batch = batch_until_deadline(limits);
+    if (is_simulated && !batch.interrupted() && !failure.first.disturbances.empty() &&
+        std::ranges::none_of(failure.first.disturbances, needs_simulation) && exists(run.results()))
+      failure.in_real_time = repeat_in_real_time(subject.test_of(failure.first), run, batch);
   }
   write_file(sweep.directory() / "sweep.html", report.html());
   fmt::print("{}", report.text(sweep.directory()));

@@ -13,8 +13,8 @@ namespace ordeal::harness {
 
 struct SweepLimits {
   BatchOptions batch{};
-  std::optional<std::chrono::nanoseconds> budget{};
-  bool keeps_going = false;  // after a failure
+  std::optional<std::chrono::steady_clock::time_point> deadline{};  // also of the repetitions in real time
+  bool keeps_going = false;                                         // after a failure
 };
 
 ExitCode run_sweep(const SweepSubject& subject, const SweepOptions& options,

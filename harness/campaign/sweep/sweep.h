@@ -1,9 +1,11 @@
 // Hands out the runs of a sweep, and records their outcomes. It lists the points of each script and disturbs
 // each point, and then it tries pairs. Its journal is named after the build, the target, the scripts and ordeal itself,
-// so it resumes only results that are still true. One thread.
+// so it resumes only results that are still true. With crash images, it lists only file operations, and disturbs only
+// those whose image has shown a symptom. One thread.
 
 #pragma once
 
+#include <chrono>
 #include <deque>
 #include <filesystem>
 #include <map>
@@ -19,9 +21,13 @@ namespace ordeal::harness {
 struct SweepSubject {
   Test test{};  // its target and build
   std::vector<generate::SweptScript> scripts{};
+  bool takes_images = false;  // then its runs use the clock of `test`; otherwise they are simulated
 
   Test test_of(const SweepAttempt& attempt) const;  // throws ConfigError
 };
+
+// The scripts that suit the target of the test, from its seed.
+std::vector<generate::SweptScript> generated_scripts(const Test& test, bool takes_images);
 
 struct SweepOptions {
   std::filesystem::path store;
@@ -31,6 +37,8 @@ struct SweepOptions {
   bool resumes = true;
   bool tries_pairs = true;
   std::size_t runs_between_surveys = 0;  // for a sweep that may end early; 0: it lists all points first
+  // It tries only the attempts in whose description each of these occurs: an activity, a file or a kind of operation.
+  std::vector<std::string> aims{};
 };
 
 class Sweep {
@@ -39,8 +47,9 @@ class Sweep {
 
   const std::filesystem::path& directory() const { return directory_; }
 
-  bool has_next();                // false: it is complete, or waits for a list of points
-  RunSpec start(std::size_t id);  // after has_next(); the run's directory is a suggestion
+  bool has_next();  // false: it is complete, or waits for a list of points
+  // Call it after has_next(). The run's directory is a suggestion. Crash images are started only for the time `left`.
+  RunSpec start(std::size_t id, std::chrono::nanoseconds left = std::chrono::nanoseconds::max());
   // A pass counts only if the disturbance has happened, so this may make the outcome inconclusive.
   void finish(std::size_t id, const std::filesystem::path& run, RunOutcome& outcome, bool is_kept = true);
 
@@ -51,6 +60,7 @@ class Sweep {
   void plan_single_disturbances();
   bool advance();
   void enqueue_surveys(const SweepAttempt& earlier);
+  bool is_aimed_at(const SweepAttempt& attempt) const;
   void enqueue(const SweepAttempt& attempt);
   std::vector<SweepAttempt> attempts_from(const std::vector<SweepAttempt>& surveys);
 
@@ -60,6 +70,7 @@ class Sweep {
   const std::filesystem::path directory_;
   SweepJournal journal_;
   std::vector<SweepReport::Activity> activities_;
+  SweepReport::Images images_;
   std::vector<SweepAttempt> attempts_;           // all that are known, including surveys and those of other shards
   std::vector<SweepAttempt> surveys_;            // whose points have not become attempts yet
   std::map<std::size_t, SweepAttempt> running_;  // by id

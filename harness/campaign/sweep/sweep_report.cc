@@ -1,6 +1,7 @@
 #include "harness/campaign/sweep/sweep_report.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <set>
 
@@ -58,7 +59,53 @@ ReportTable disturbance_table(const SweepReport& report) {
   return table;
 }
 
+std::string images_headline(const SweepReport& report) {
+  const SweepReport::Images& images = *report.images;
+  if (images.scripts == 0) return "No crash image was tried, because no scenario has run to its end yet.";
+  std::uint64_t candidates = 0, confirmed = 0;
+  for (const auto& [name, symptom] : images.symptoms) {
+    candidates += symptom.candidates;
+    confirmed += symptom.is_confirmed ? symptom.candidates : 0;
+  }
+  return fmt::format("{} of {} were tried with {}, in {} of {}; {} repeated one of them. {}",
+                     grouped(images.tried_points), counted(images.new_points, "crash point"),
+                     counted(images.started, "image"), images.scripts, counted(report.activities.size(), "scenario"),
+                     counted(images.points - images.new_points, "further file operation"),
+                     candidates == 0 ? "No image showed a symptom."
+                                     : fmt::format("{} showed a symptom: {} confirmed by a run, {} not.",
+                                                   counted(candidates, "image"), confirmed, candidates - confirmed));
+}
+
+// What the sweep does not know, as sentences.
+std::vector<std::string> open_questions(const SweepReport& report, std::size_t max_gaps) {
+  std::vector<std::string> all;
+  for (const std::string& gap : report.gaps) {
+    if (all.size() < max_gaps) all.push_back("not swept: " + gap);
+  }
+  if (!report.harness_failure.empty()) all.push_back("harness failure: " + report.harness_failure);
+  if (!report.images) return all;
+  for (const std::string& symptom : report.images->control_symptoms)
+    all.push_back("images are of no use on a node that, started alone after a clean stop, " + symptom);
+  for (const auto& [name, symptom] : report.images->symptoms) {
+    if (symptom.is_confirmed) continue;
+    all.push_back(fmt::format(
+        "not confirmed: alone on {}, a node {}; {}", counted(symptom.candidates, "image"), name,
+        symptom.outcomes.empty() ? "no run has tried it" : fmt::to_string(fmt::join(symptom.outcomes, "; "))));
+  }
+  return all;
+}
+
 }  // namespace
+
+void SweepReport::Images::add(const ImageResults& results) {
+  ++scripts;
+  points += results.points;
+  new_points += results.new_points;
+  tried_points += results.tried_points;
+  started += results.started;
+  for (const ImageCandidate& candidate : results.candidates) ++symptoms[candidate.symptom].candidates;
+  control_symptoms.insert(results.control_symptoms.begin(), results.control_symptoms.end());
+}
 
 void SweepReport::count(const SweepAttempt& attempt, const SweepResult* result) {
   const bool has_failed = result != nullptr && result->is(RunStatus::failed),
@@ -71,9 +118,15 @@ void SweepReport::count(const SweepAttempt& attempt, const SweepResult* result) 
   if (result != nullptr && result->is(RunStatus::harness_failure)) harness_failure = result->reason;
   const bool is_single = attempt.disturbances.size() == 1;
   if (attempt.is_survey()) {
-    if (is_single && !has_passed)
+    if (is_single && !has_passed && (result == nullptr || !result->images))
       gaps.push_back(attempt_words(*this, attempt) + ": " + (result != nullptr ? result->reason : "not run"));
     return;
+  }
+  if (images && result != nullptr) {
+    Images::Symptom& symptom = images->symptoms[attempt.symptom];
+    symptom.is_confirmed |= has_failed;
+    symptom.outcomes.push_back(
+        fmt::format("{} [{}]", has_passed ? "the cluster recovered" : result->reason, attempt_words(*this, attempt)));
   }
   const auto add_to = [&](Counts& counts) {
     ++counts.total;
@@ -89,17 +142,26 @@ void SweepReport::count(const SweepAttempt& attempt, const SweepResult* result) 
 ExitCode SweepReport::exit_code() const {
   if (!failures.empty()) return ExitCode::violated;
   if (!harness_failure.empty()) return ExitCode::harness_failure;
-  return gaps.empty() && singles.tried > 2 * singles.inconclusive ? ExitCode::valid : ExitCode::inconclusive;
+  const bool has_tried =
+      images ? images->tried_points > 0 && singles.tried == singles.total && 2 * singles.inconclusive <= singles.tried
+             : singles.tried > 2 * singles.inconclusive;
+  return gaps.empty() && has_tried ? ExitCode::valid : ExitCode::inconclusive;
 }
 
 std::string SweepReport::headline() const {
+  if (images) return (failures.empty() ? "" : "FAILED. ") + images_headline(*this);
+  if (singles.total == 0 && failures.empty() && gaps.empty() && !aims.empty())
+    return fmt::format("No fault was tried, because no disturbance matches the aim \"{}\".",
+                       fmt::join(aims, "\" and \""));
   if (singles.total == 0 && !failures.empty() && !failures.begin()->second.first.disturbances.empty())
     return "FAILED. A scenario failed before any disturbance was tried.";
   if (singles.total == 0 && failures.empty())
     return "No fault was tried, because no injection point, such as a disk write or a message, was found yet.";
   std::uint64_t points = 0;
   for (const Activity& activity : activities) points += activity.points - activity.folded;
-  const std::string scope = fmt::format("{} at {}", counted(singles.total, "disturbance"), counted(points, "point"));
+  const std::string scope = fmt::format(
+      "{} {}", counted(singles.total, "disturbance"),
+      aims.empty() ? "at " + counted(points, "point") : fmt::format("aimed at {}", fmt::join(aims, " and ")));
   const bool is_complete = exit_code() == ExitCode::valid && singles.tried - singles.inconclusive == singles.total;
   std::string text = is_complete
                          ? fmt::format("All {} were tried, and {} recovered from each.", scope, target)
@@ -115,11 +177,8 @@ std::string SweepReport::headline() const {
 }
 
 std::string SweepReport::text(const std::filesystem::path& directory) const {
-  constexpr std::size_t max_gaps = 5;
   std::string lines = activity_table(*this).text() + "\n\n";
-  for (std::size_t gap = 0; gap < std::min(gaps.size(), max_gaps); ++gap)
-    lines += fmt::format("not swept: {}\n", for_terminal(gaps[gap]));
-  if (!harness_failure.empty()) lines += fmt::format("harness failure: {}\n", for_terminal(harness_failure));
+  for (const std::string& question : open_questions(*this, /*max_gaps=*/5)) lines += for_terminal(question) + "\n";
   for (const auto& [key, failure] : failures) {
     lines += fmt::format(
         "{}\n  {}\n  {}\n{}\n", for_terminal(attempt_words(*this, failure.first)), for_terminal(failure.result.reason),
@@ -137,12 +196,12 @@ std::string SweepReport::html() const {
                       {"frequency", frequency_words(failure)},
                       {"run", failure.result.run}});
   }
-  for (const std::string& gap : gaps) problems.push_back({{"text", "Not swept: " + gap}});
-  if (!harness_failure.empty()) problems.push_back({{"text", "Harness failure: " + harness_failure}});
+  for (const std::string& question : open_questions(*this, SIZE_MAX)) problems.push_back({{"text", question}});
   const char* style = !failures.empty() ? "invalid" : exit_code() == ExitCode::valid ? "valid" : "not-exercised";
   return html_page("Sweep of " + target, render("sweep.html#sweep", {{"style", style},
                                                                      {"target", target},
                                                                      {"headline", headline()},
+                                                                     {"has_images", images.has_value()},
                                                                      {"problems", problems},
                                                                      {"failures", failed},
                                                                      {"disturbances", disturbance_table(*this).html()},

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,8 +32,23 @@ struct SweepReport {
     std::optional<Rate> in_real_time{};
   };
 
+  struct Images {
+    struct Symptom {
+      std::uint64_t candidates = 0;
+      bool is_confirmed = false;
+      std::vector<std::string> outcomes{};  // of the runs that did not confirm it
+    };
+    std::uint64_t scripts = 0, points = 0, new_points = 0, tried_points = 0, started = 0;
+    std::map<std::string, Symptom> symptoms{};
+    std::set<std::string> control_symptoms{};
+
+    void add(const ImageResults& results);
+  };
+
   std::string target{};
+  std::vector<std::string> aims{};
   std::vector<Activity> activities{};
+  std::optional<Images> images{};  // only for a sweep that takes some
   Counts singles{}, pairs{};
   std::map<std::string, Failure> failures{};  // by SweepResult::failure_key()
   std::vector<std::string> gaps{};            // why some points are unknown

@@ -18,7 +18,8 @@ std::span<const RunSource> run_sources() {
        .description = "Repeat random faults and look for resource leaks",
        .generate = generate::growth_script,
        .measures_growth = true},
-      {.name = "sweep", .is_sweep = true}};
+      {.name = "sweep", .is_sweep = true},
+      {.name = "images", .is_sweep = true, .takes_images = true}};
   return table;
 }
 

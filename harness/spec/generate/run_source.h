@@ -16,8 +16,11 @@ struct RunSource {
   script::Script (*generate)(std::uint64_t seed, const Capabilities& capabilities) = nullptr;
   // Its runs are independent samples, and consecutive seeds cycle through its main choices.
   bool is_search = false;
-  bool is_sweep = false;         // each run is the next attempt of a sweep, which needs a simulation
+  bool is_sweep = false;         // each run is the next attempt of a sweep
+  bool takes_images = false;     // that sweep uses crash images
   bool measures_growth = false;  // its runs are long, and need real time
+
+  bool needs_simulation() const { return is_sweep && !takes_images; }
 };
 
 std::span<const RunSource> run_sources();
