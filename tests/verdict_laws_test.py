@@ -243,7 +243,7 @@ class Images(Project):
         self.images(0, [], r"(\d+) of \1 crash points were tried .* No image showed a symptom")
 
     def test_an_image_alone_fails_nothing(self):
-        self.images(0, ["checks-index", "repairs-index"], "not confirmed: .* the cluster recovered.* 0 confirmed", nodes=3)
+        self.images(0, ["checks-index", "repairs-index"], "not confirmed: .* the cluster recovered.* 0 confirmed", nodes=2)
 
     def test_a_node_that_needs_its_peers_is_no_candidate(self):
         self.images(2, ["needs-peer"], "of no use .* No image showed a symptom", nodes=3)

@@ -67,7 +67,7 @@ std::string images_headline(const SweepReport& report) {
     candidates += symptom.candidates;
     confirmed += symptom.is_confirmed ? symptom.candidates : 0;
   }
-  return fmt::format("{} of {} were tried with {}, in {} of {}; {} repeated one of them. {}",
+  return fmt::format("{} of {} were tried with {}, in {} of {}. {} repeated one of them. {}",
                      grouped(images.tried_points), counted(images.new_points, "crash point"),
                      counted(images.started, "image"), images.scripts, counted(report.activities.size(), "scenario"),
                      counted(images.points - images.new_points, "further file operation"),

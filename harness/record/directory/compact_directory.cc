@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/record/directory/coverage_environment.h"
+#include "harness/record/directory/images_file.h"
 #include "harness/record/directory/points_file.h"
 #include "harness/record/directory/simulation_file.h"
 #include "harness/record/directory/sparse_file.h"
@@ -64,7 +65,8 @@ void leave_results(const RunDirectory& folder) {
                                 folder.not_shrunk(),
                                 folder.target_origin(),
                                 folder.path() / coverage_directory,
-                                folder.path() / points_file};
+                                folder.path() / points_file,
+                                folder.path() / images_file};
   std::vector<fs::path> others;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder.path())) {
     if (!left.contains(entry.path())) others.push_back(entry.path());
