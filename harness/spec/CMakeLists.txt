@@ -3,11 +3,10 @@ harness_library(spec
   SOURCES
     generate/best_addition.cc generate/builder.cc generate/from_plan.cc generate/growth_script.cc
     generate/profile.cc generate/random_script.cc generate/run_source.cc
-    generate/episodes/alternating_majorities.cc generate/episodes/faults.cc generate/episodes/generator.cc
-    generate/episodes/grammar.cc generate/episodes/membership.cc generate/episodes/oracles.cc
-    generate/episodes/requests.cc generate/episodes/short_scripts.cc generate/episodes/storage.cc
-    generate/episodes/storm.cc
-    generate/episodes/themes.cc
+    generate/episodes/alternating_majorities.cc generate/episodes/grammar.cc generate/episodes/short_scripts.cc
+    generate/episodes/storage.cc generate/episodes/storm.cc generate/episodes/themes.cc
+    generate/model/cluster_model.cc generate/model/faults.cc generate/model/membership.cc generate/model/oracles.cc
+    generate/model/requests.cc
     generate/disturbance.cc generate/point_classes.cc generate/swept_script.cc
     plan/behaviors_section.cc plan/concrete_fault.cc plan/consistency_section.cc plan/event_section.cc
     plan/fault_section.cc plan/fault_values.cc plan/nemesis_section.cc plan/open_choices.cc plan/plan.cc

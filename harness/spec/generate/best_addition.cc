@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include <fmt/ranges.h>
-#include "harness/spec/generate/profile.h"
+#include "harness/spec/generate/episodes/strategies.h"
 #include "harness/spec/target/client_abilities.h"
 #include "nemesis/plan/swarm.h"
 
@@ -46,7 +46,7 @@ std::ptrdiff_t count_tests(const Target& target, const std::vector<script::Scena
   const auto is_supported = [&](const script::Scenario& one) { return compile(one, target).unsupported.empty(); };
   const auto is_offered = [&](const nemesis::FaultSpec& fault) { return Capabilities(target).can(fault); };
   return std::ranges::count_if(scenarios, is_supported) + std::ssize(supported_activities(target)) +
-         std::ssize(supported_themes(target)) + 2 * std::ssize(target.activities) +
+         count_themes(target) + 2 * std::ssize(target.activities) +
          std::ranges::count_if(nemesis::all_faults({.duration = std::chrono::minutes(1), .nodes = 5}), is_offered);
 }
 

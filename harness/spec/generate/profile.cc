@@ -19,16 +19,21 @@ using namespace std::chrono_literals;
 
 constexpr std::uint64_t mebibyte = 1 << 20, most_entries = 16'384;
 
-constexpr Theme themes[]{
-    {"alternating majorities", Theme::Kind::alternating_majorities, 1, 0, Theme::large_values},
-    {"voter restarts", Theme::Kind::restart_voters, 3, 0, Theme::transfer},
-    {"delayed votes", Theme::Kind::delayed_votes, 3, 0, Theme::transfer | Theme::no_pre_vote},
-    {"competing candidates", Theme::Kind::competing_candidates, 3, 5},
-    {"alternating majorities of four nodes", Theme::Kind::alternating_majorities, 1, 4},
-    {"disruptive candidates", Theme::Kind::disruptive_candidate, 2, 0},
-    {"delayed messages to the leader", Theme::Kind::lagging_leader, 3, 3, Theme::transfer},
-    {"reordered messages", Theme::Kind::reordered_messages, 3, 3},
-    {"failed leadership transfers", Theme::Kind::failed_transfer, 2, 3, Theme::transfer},
+struct Focus : Case {
+  Activity activity;
+};
+// In the order of Activity.
+constexpr Focus focuses[]{
+    {{"replication"}, Activity::replication},
+    {{"election"}, Activity::election},
+    {{"catch-up"}, Activity::catch_up},
+    {{"membership-change", Case::members}, Activity::membership_change},
+    {{"snapshot-save"}, Activity::snapshot_save},
+    {{"leadership-transfer", Case::transfer}, Activity::leadership_transfer},
+    {{"truncation"}, Activity::truncation},
+    {{"restart", Case::kills}, Activity::restart},
+    {{"snapshot-transfer"}, Activity::snapshot_transfer},
+    {{"action", Case::actions}, Activity::action},
 };
 
 class ProfileChooser {
@@ -43,7 +48,7 @@ class ProfileChooser {
   }
 
   Profile choose() && {
-    choose_cluster();
+    choose_cluster(/*changes_often=*/false);
     choose_data();
     choose_faults();
     choose_knobs();
@@ -54,28 +59,24 @@ class ProfileChooser {
     return std::move(profile_);
   }
 
-  Profile choose(const Theme& theme) && {
-    const auto needs = [&](Theme::Need need) { return (theme.needs & need) != 0; };
-    profile_.theme = &theme;
+  Profile choose(const ThemeSettings& theme) && {
     const int nodes = theme.nodes > 0 ? theme.nodes : random_.one_of(std::array{3, 3, 4, 5, 5});
     settings_.nodes = std::clamp(nodes, target_.nodes.least, target_.nodes.most);
     scale_ = {.entries = 64, .episodes = theme.episodes};
-    if (needs(Theme::large_values))
-      scale_.value_bytes = scale_.batch_bytes = scale_.state_bytes = max_value_bytes(target_);
+    if (theme.has_large_values) scale_.value_bytes = scale_.batch_bytes = scale_.state_bytes = max_value_bytes(target_);
     profile_.failures = {Failure::partition};
     include(profile_.failures, Failure::kill, 1, {nemesis::KillSpec{}});
     profile_.degradations = {Degradation::delay};
     profile_.has_disk_faults = one_in(4) && capabilities_.can({nemesis::PowerFailureSpec{}});
-    choose_features(/*keeps_defaults=*/!needs(Theme::no_pre_vote) && one_in(2));
-    if (needs(Theme::no_pre_vote)) set_knob_if_defined("elections", "without-pre-vote");
+    choose_features(/*keeps_defaults=*/!theme.disables_pre_vote && one_in(2));
+    if (theme.disables_pre_vote) set_knob_if_defined("elections", "without-pre-vote");
     choose_timing(/*is_slow=*/true);
     choose_load();
     return std::move(profile_);
   }
 
   Profile choose_for_storm() && {
-    profile_.is_storm = true;
-    choose_cluster();
+    choose_cluster(/*changes_often=*/true);
     scale_ = {.entries = log_uniform(random_, 8, 32), .episodes = focuses_on({snapshot_transfer}) ? 2U : 3U};
     if (focuses_on({snapshot_transfer})) choose_state_of_several_messages();
     choose_faults();
@@ -86,7 +87,6 @@ class ProfileChooser {
   }
 
   Profile choose_for_storage() && {
-    profile_.tests_storage = true;
     const bool installs = focuses_on({snapshot_transfer});
     settings_.nodes = std::clamp(installs || focuses_on({election}) || !one_in(focuses_on({action}) ? 2 : 3) ? 3 : 1,
                                  target_.nodes.least, target_.nodes.most);
@@ -121,7 +121,8 @@ class ProfileChooser {
   }
 
   Profile choose_for_sweep() && {
-    profile_.is_swept = true;
+    profile_.interrupts = false;
+    profile_.keeps_suspect = true;
     settings_.nodes = std::clamp(3, target_.nodes.least, target_.nodes.most);
     if (focuses_on({membership_change})) settings_.spares = std::min(1, max_spares(target_, settings_.nodes));
     scale_.entries = 16;
@@ -142,16 +143,16 @@ class ProfileChooser {
   bool one_in(std::uint64_t n) { return random_.below(n) == 0; }
   bool focuses_on(std::initializer_list<Activity> some) const { return std::ranges::count(some, profile_.focus) > 0; }
 
-  void choose_cluster() {
+  void choose_cluster(bool changes_often) {
     const bool needs_minority = focuses_on({catch_up, truncation, snapshot_transfer, election, leadership_transfer});
     int nodes = random_.one_of(focuses_on({membership_change, election}) ? std::array{3, 3, 4, 4, 5, 5}
                                                                          : std::array{3, 3, 3, 3, 4, 5});
     if (!needs_minority && one_in(focuses_on({membership_change}) ? 3 : 8)) nodes = one_in(3) ? 1 : 2;
     settings_.nodes = std::clamp(nodes, target_.nodes.least, target_.nodes.most);
     profile_.changes_members = capabilities_.can(nemesis::Ability::members) &&
-                               (focuses_on({membership_change}) || one_in(profile_.is_storm ? 2 : 4));
+                               (focuses_on({membership_change}) || one_in(changes_often ? 2 : 4));
     if (profile_.changes_members) settings_.spares = std::min(2, max_spares(target_, settings_.nodes));
-    const bool shrinks = nodes < 3 || one_in(focuses_on({membership_change}) || profile_.is_storm ? 2 : 4);
+    const bool shrinks = nodes < 3 || one_in(focuses_on({membership_change}) || changes_often ? 2 : 4);
     profile_.min_voters = shrinks && target_.nodes.least == 1 ? 1 : 3;
     if (!target_.roles.empty() && (shrinks || settings_.spares == 0)) profile_.min_voters = 2;
   }
@@ -267,7 +268,7 @@ class ProfileChooser {
       std::ranges::sort(timings);
       const auto least = scale_.batch_bytes + scale_.pending_bytes > 64 * mebibyte ? 1000ms : is_slow ? 200ms : 0ms;
       while (timings.size() > 1 && timings.front().first < least) timings.erase(timings.begin());
-      const auto& [timeout, choice] = !profile_.is_swept && one_in(8) ? random_.one_of(timings) : timings.front();
+      const auto& [timeout, choice] = profile_.interrupts && one_in(8) ? random_.one_of(timings) : timings.front();
       profile_.election_timeout = std::chrono::ceil<std::chrono::milliseconds>(timeout);
       settings_.knobs.erase(std::string(timing_knob));
       if (!choice.empty()) settings_.knobs.emplace(timing_knob, choice);
@@ -327,31 +328,34 @@ class ProfileChooser {
 
 }  // namespace
 
+bool Case::is_supported(const Capabilities& capabilities) const {
+  const auto has = [&](Need need, const auto& what) { return (needs & need) == 0 || capabilities.can(what); };
+  using nemesis::FaultSpec;
+  return has(transfer, nemesis::Ability::transfer) && has(members, nemesis::Ability::members) &&
+         has(actions, nemesis::Ability::actions) && has(actions, FaultSpec{nemesis::NamedActionSpec{}}) &&
+         has(kills, FaultSpec{nemesis::KillSpec{}}) && has(packets, FaultSpec{nemesis::PacketsSpec{}}) &&
+         has(io_errors, FaultSpec{nemesis::IoErrorSpec{}}) &&
+         ((needs & peers) == 0 || capabilities.target.nodes.most >= 3);
+}
+
 std::string_view name_of(Activity activity) {
-  constexpr std::string_view names[]{
-      "replication",         "election",   "catch-up", "membership-change", "snapshot-save",
-      "leadership-transfer", "truncation", "restart",  "snapshot-transfer", "action"};
-  return names[static_cast<std::size_t>(activity)];
+  return focuses[static_cast<std::size_t>(activity)].name;
+}
+
+bool supports(const Capabilities& capabilities, Activity activity) {
+  return focuses[static_cast<std::size_t>(activity)].is_supported(capabilities);
 }
 
 std::vector<Activity> supported_activities(const Capabilities& capabilities) {
-  using enum Activity;
-  std::vector all{replication,         election,   catch_up, membership_change, snapshot_save,
-                  leadership_transfer, truncation, restart,  snapshot_transfer};
-  if (!capabilities.target.actions.empty() && capabilities.can({nemesis::NamedActionSpec{}})) all.push_back(action);
-  if (!capabilities.can(nemesis::Ability::members)) std::erase(all, membership_change);
-  if (!capabilities.target.transfer) std::erase(all, leadership_transfer);
-  if (!capabilities.can({nemesis::KillSpec{}})) std::erase(all, restart);
+  std::vector<Activity> all;
+  for (const Focus& focus : focuses) {
+    if (focus.is_supported(capabilities)) all.push_back(focus.activity);
+  }
   return all;
 }
 
-std::vector<const Theme*> supported_themes(const Capabilities& capabilities) {
-  const int lacking = capabilities.target.transfer ? 0 : int{Theme::transfer};
-  std::vector<const Theme*> supported;
-  for (const Theme& theme : themes) {
-    if ((theme.needs & lacking) == 0 && capabilities.can({nemesis::PacketsSpec{}})) supported.push_back(&theme);
-  }
-  return supported;
+Activity focus_at(std::uint64_t turn, const Capabilities& capabilities) {
+  return case_at(turn, focuses, capabilities)->activity;
 }
 
 bool Profile::has(Failure failure) const {
@@ -362,7 +366,7 @@ Profile choose_profile(Activity focus, const Capabilities& capabilities, nemesis
   return ProfileChooser(focus, capabilities, random).choose();
 }
 
-Profile choose_profile(const Theme& theme, const Capabilities& capabilities, nemesis::Draw& random) {
+Profile theme_profile(const ThemeSettings& theme, const Capabilities& capabilities, nemesis::Draw& random) {
   return ProfileChooser(Activity::election, capabilities, random).choose(theme);
 }
 

@@ -20,6 +20,36 @@
 
 namespace ordeal::harness::generate {
 
+// One row in the table of a strategy. Consecutive seeds select the cases that a target supports in turn, and the
+// description of a generated script names its case.
+struct Case {
+  enum Need : std::uint8_t {
+    transfer = 1,
+    members = 2,
+    actions = 4,
+    kills = 8,
+    packets = 16,
+    io_errors = 32,
+    peers = 64
+  };
+
+  std::string_view name;
+  int needs = 0;
+  std::size_t weight = 1;  // its turns in each cycle
+
+  bool is_supported(const Capabilities& capabilities) const;
+};
+
+// Returns nullptr if the target supports none of the rows, which are derived from Case.
+template <typename Row, std::size_t size>
+const Row* case_at(std::uint64_t turn, const Row (&rows)[size], const Capabilities& capabilities) {
+  std::vector<const Row*> cycle;
+  for (const Row& row : rows) {
+    if (row.is_supported(capabilities)) cycle.insert(cycle.end(), row.weight, &row);
+  }
+  return cycle.empty() ? nullptr : cycle[turn % cycle.size()];
+}
+
 // What the cluster is doing when a fault interrupts it.
 enum class Activity : std::uint8_t {
   replication,
@@ -35,6 +65,8 @@ enum class Activity : std::uint8_t {
 };
 std::string_view name_of(Activity activity);
 std::vector<Activity> supported_activities(const Capabilities& capabilities);
+bool supports(const Capabilities& capabilities, Activity activity);
+Activity focus_at(std::uint64_t turn, const Capabilities& capabilities);  // of the grammar and of storms
 
 // What has happened before the activity of a short script.
 enum class PreparedState : std::uint8_t {
@@ -45,27 +77,12 @@ enum class PreparedState : std::uint8_t {
   learner
 };
 
-// A fixed sequence of faults (spec/generate/episodes/themes.cc), and the settings that it needs.
-struct Theme {
-  enum class Kind : std::uint8_t {
-    alternating_majorities,
-    restart_voters,
-    delayed_votes,
-    competing_candidates,
-    disruptive_candidate,
-    lagging_leader,
-    reordered_messages,
-    failed_transfer
-  };
-  enum Need : std::uint8_t { transfer = 1, large_values = 2, no_pre_vote = 4 };
-
-  std::string_view name;
-  Kind kind;
-  std::uint64_t episodes;
-  int nodes;  // 0: any number
-  int needs = 0;
+// What a fixed sequence of faults (episodes/themes.cc) needs from its profile.
+struct ThemeSettings {
+  std::uint64_t episodes = 3;
+  int nodes = 0;  // 0: any number
+  bool has_large_values = false, disables_pre_vote = false;
 };
-std::vector<const Theme*> supported_themes(const Capabilities& capabilities);
 
 // A fault that takes a node out of service.
 enum class Failure : std::uint8_t { kill, stop, power_failure, disk_error, pause, partition, one_way_partition };
@@ -84,13 +101,10 @@ struct Scale {
 
 struct Profile {
   Activity focus = Activity::replication;  // most episodes begin with it, and the settings suit it
-  const Theme* theme = nullptr;            // replaces the grammar
-  bool is_storm = false;                   // storms replace the grammar
-  bool tests_storage = false;              // likewise
   bool rolls_log_over = false;             // in each round of a storage test
   std::optional<std::uint64_t> action;     // the position of the only action that the script uses
-  bool is_swept = false;                   // the sweep adds all interruptions
-  bool is_imaged = false;                  // the sweep takes crash images, and so runs the script only once
+  bool interrupts = true;                  // false: a sweep adds all interruptions
+  bool keeps_suspect = false;              // every episode concerns the node that was disturbed last
   Scale scale;
   std::vector<Failure> failures;  // never empty; the more frequent ones are repeated
   std::vector<Degradation> degradations;
@@ -109,7 +123,7 @@ struct Profile {
 };
 
 Profile choose_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
-Profile choose_profile(const Theme& theme, const Capabilities& capabilities, nemesis::Draw& random);
+Profile theme_profile(const ThemeSettings& theme, const Capabilities& capabilities, nemesis::Draw& random);
 Profile storm_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
 Profile storage_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
 Profile swept_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);

@@ -1,10 +1,8 @@
 #include "harness/spec/generate/random_script.h"
 
-#include <fmt/format.h>
-
 #include <utility>
 
-#include "harness/spec/generate/episodes/generator.h"
+#include "harness/spec/generate/episodes/strategies.h"
 
 namespace ordeal::harness::generate {
 
@@ -25,60 +23,14 @@ script::Script for_load_of(const Capabilities& capabilities, script::Script gene
   return generated;
 }
 
-namespace {
-
-script::Script script_with(const Profile& profile, std::uint64_t seed, const Capabilities& capabilities,
-                           nemesis::Draw& random) {
-  const std::string_view focus = profile.theme != nullptr ? profile.theme->name : name_of(profile.focus);
-  script::Script generated{.settings = profile.settings,
-                           .description = fmt::format("Generated {} focused on {}; seed {}",
-                                                      profile.tests_storage ? "storage test"
-                                                      : profile.is_storm    ? "storm"
-                                                                            : "scenario",
-                                                      focus, seed),
-                           .has_load = true,
-                           .exploratory = true,
-                           .steps = Generator(profile, capabilities, random).generate()};
-  return for_load_of(capabilities, std::move(generated));
-}
-
-}  // namespace
-
 script::Script random_script(std::uint64_t seed, const Capabilities& capabilities) {
-  nemesis::Draw random(seed);
-  const std::vector<Activity> activities = supported_activities(capabilities);
-  const std::vector<const Theme*> themes = supported_themes(capabilities);
-  const Profile profile = seed % 2 == 1 && !themes.empty()
-                              ? choose_profile(*themes[seed / 2 % themes.size()], capabilities, random)
-                              : choose_profile(activities[seed / 2 % activities.size()], capabilities, random);
-  return script_with(profile, seed, capabilities, random);
+  std::optional<script::Script> theme = seed % 2 == 1 ? theme_at(seed, seed / 2, capabilities) : std::nullopt;
+  return theme ? *std::move(theme) : grammar_script(seed, seed / 2, capabilities);
 }
 
 script::Script theme_script(std::uint64_t seed, const Capabilities& capabilities) {
-  const std::vector<const Theme*> themes = supported_themes(capabilities);
-  if (themes.empty()) return random_script(seed, capabilities);
-  nemesis::Draw random(seed);
-  return script_with(choose_profile(*themes[seed % themes.size()], capabilities, random), seed, capabilities, random);
-}
-
-script::Script storage_script(std::uint64_t seed, const Capabilities& capabilities) {
-  using enum Activity;
-  if (!capabilities.can({nemesis::KillSpec{}})) return storm_script(seed, capabilities);
-  std::vector activities{action, snapshot_transfer, replication, action,  snapshot_transfer,
-                         action, snapshot_save,     replication, restart, election};
-  if (std::ranges::count(supported_activities(capabilities), action) == 0) std::erase(activities, action);
-  if (!capabilities.can({nemesis::IoErrorSpec{}})) std::erase(activities, election);
-  if (capabilities.target.nodes.most < 3) std::erase(activities, snapshot_transfer);
-  nemesis::Draw random(seed);
-  return script_with(storage_profile(activities[seed % activities.size()], capabilities, random), seed, capabilities,
-                     random);
-}
-
-script::Script storm_script(std::uint64_t seed, const Capabilities& capabilities) {
-  nemesis::Draw random(seed);
-  const std::vector<Activity> activities = supported_activities(capabilities);
-  return script_with(storm_profile(activities[seed % activities.size()], capabilities, random), seed, capabilities,
-                     random);
+  std::optional<script::Script> theme = theme_at(seed, seed, capabilities);
+  return theme ? *std::move(theme) : random_script(seed, capabilities);
 }
 
 }  // namespace ordeal::harness::generate

@@ -365,14 +365,12 @@ TEST(StormsAndThemes, OmitWhatTheMachineLacks) {
 }
 
 TEST(StormsAndThemes, EveryThemeMeetsEveryChoiceOfAKnob) {
-  const Target target = load_target("raftd", ORDEAL_CONFIGS);
-  nemesis::Draw random(1);
-  for (const generate::Theme* theme : generate::supported_themes(target)) {
-    std::set<std::string> choices;
-    for (int left = 100; left > 0; --left)
-      choices.insert(choose_profile(*theme, target, random).settings.knobs["snapshots"]);
-    EXPECT_THAT(choices, ::testing::IsSupersetOf({"usual", "often", "always"})) << theme->name;
-  }
+  std::map<std::string, std::set<std::string>> choices;
+  for (Script& script : scripts_for("raftd", 900, generate::theme_script))
+    choices[script.description.substr(0, script.description.find(';'))].insert(script.settings.knobs["snapshots"]);
+  EXPECT_THAT(choices, SizeIs(9));
+  for (const auto& [theme, chosen] : choices)
+    EXPECT_THAT(chosen, ::testing::IsSupersetOf({"usual", "often", "always"})) << theme;
 }
 
 // Otherwise all operations of a kind might fail, which makes a run inconclusive.

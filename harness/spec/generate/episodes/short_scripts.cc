@@ -4,86 +4,85 @@
 
 #include <span>
 
-#include "harness/spec/generate/episodes/generator.h"
+#include "harness/spec/generate/episodes/strategies.h"
+#include "harness/spec/generate/swept_script.h"
 
 namespace ordeal::harness::generate {
+namespace {
 
 using namespace std::chrono_literals;
 
-SweptScript Generator::generate_short(PreparedState state) && {
-  constexpr std::string_view states[]{"all level", "one behind", "one diverged", "one repaired", "one learner"};
-  for (int number = 1; number <= profile_.settings.nodes; ++number) voters_.push_back(fmt::format("n{}", number));
-  await_leader();
-  commit();
-  invoke(leader_, Op::write);
-  enter(state);
-  const std::string_view activity = profile_.rolls_log_over ? log_rollover_activity : name_of(profile_.focus);
-  SweptScript swept{.name = fmt::format("{}, {}", activity, states[static_cast<std::size_t>(state)]),
-                    .script = {.settings = profile_.settings},
-                    .first_step = steps().size(),
-                    .voters = joined(joined({leader_}, present()), voters_),
-                    .subject = suspect_};
-  perform_once(profile_.focus);
-  if (profile_.is_imaged) {  // In real time, a restart or a transfer has no predictable length.
-    await_leader();
-    require_catch_up();
-    wait(1s, 1s);
-  }
-  wait(timeouts(50), timeouts(50));  // for work in the background
-  swept.script.steps = take_steps();
-  return swept;
-}
-
-void Generator::enter(PreparedState state) {
+void enter(ClusterModel& model, PreparedState state) {
   using enum PreparedState;
-  if (state == learner) add_server(/*may_reuse_address=*/false);
-  if (state == behind) fall_behind(profile_.focus);
-  if (state == diverged || state == repaired) diverge(profile_.focus);
-  if (state == learner || state == level) require_catch_up();
+  if (state == learner) model.add_server(/*may_reuse_address=*/false);
+  if (state == behind) fall_behind(model, model.profile.focus);
+  if (state == diverged || state == repaired) diverge(model, model.profile.focus);
+  if (state == learner || state == level) model.require_catch_up();
   if (state != repaired) return;
-  const Names others = followers();
-  const std::string repaired_node = suspect_;
-  heal_everything();
-  require_catch_up();
-  take_out({others.back()});
-  suspect_ = repaired_node;
+  const Names others = model.followers();
+  const std::string repaired_node = model.suspect;
+  model.heal_everything();
+  model.require_catch_up();
+  model.take_out({others.back()});
+  model.suspect = repaired_node;
 }
 
-void Generator::perform_once(Activity activity) {
+void run_each_action(ClusterModel& model) {
+  for (const auto& [action, declared] : model.target.actions) {
+    model.heal(model.inject(nemesis::NamedAction{{}, action}, declared.role.empty() ? Names{model.leader} : Names()));
+    model.invoke(model.leader, Op::write, model.fresh_key());
+  }
+}
+
+void perform_once(ClusterModel& model, Activity activity) {
   using enum Activity;
-  if (profile_.rolls_log_over) {
-    script::Bulk bulk{.at = leader_, .keys = 32};
-    force(bulk, log_rollover_activity);
-    add(bulk);
+  if (model.profile.rolls_log_over) {
+    script::Bulk bulk{.at = model.leader, .keys = 32};
+    model.force(bulk, log_rollover_activity);
+    model.add(bulk);
   } else if (activity == replication || activity == snapshot_save) {
     for (int left = activity == replication ? 2 : 6; left > 0; --left) {
-      invoke(leader_, Op::write, fresh_key());
-      wait(20ms, 20ms);
+      model.invoke(model.leader, Op::write, model.fresh_key());
+      model.wait(20ms, 20ms);
     }
-    provoke_stale_reads(present(), leader_);
+    model.provoke_stale_reads(model.present(), model.leader);
   } else if (activity == action) {
-    run_each_action();
+    run_each_action(model);
   } else if (activity == membership_change) {
-    if (!has_new_member_) return add_server(/*may_reuse_address=*/false);
-    if (!learners_.empty()) complete(Change::promote, learners_.front());
-    complete(Change::remove, leader_);
-    wait(timeouts(300), timeouts(300));
+    if (!model.has_new_member) return model.add_server(/*may_reuse_address=*/false);
+    if (!model.learners.empty()) model.complete(Change::promote, model.learners.front());
+    model.complete(Change::remove, model.leader);
+    model.wait(model.timeouts(300), model.timeouts(300));
   } else {
-    perform(activity);
-    if (activity == election) recover();                 // the deposed leader learns of its successor
-    wait(timeouts(100) + 300ms, timeouts(100) + 300ms);  // a healed connection waits for its next retransmission
-    invoke(leader_, Op::write, fresh_key());
+    perform(model, activity);
+    if (activity == election) perform(model, catch_up);  // the deposed leader learns of its successor
+    // A healed connection waits for its next retransmission.
+    model.wait(model.timeouts(100) + 300ms, model.timeouts(100) + 300ms);
+    model.invoke(model.leader, Op::write, model.fresh_key());
   }
 }
 
-void Generator::run_each_action() {
-  for (const auto& [action, declared] : target_.actions) {
-    heal(inject(nemesis::NamedAction{{}, action}, declared.role.empty() ? Names{leader_} : Names()));
-    invoke(leader_, Op::write, fresh_key());
+SweptScript generate_short(ClusterModel& model, PreparedState state, bool is_imaged) {
+  constexpr std::string_view states[]{"all level", "one behind", "one diverged", "one repaired", "one learner"};
+  model.start(/*with_load=*/true);
+  model.invoke(model.leader, Op::write);
+  enter(model, state);
+  const std::string_view activity = model.profile.rolls_log_over ? log_rollover_activity : name_of(model.profile.focus);
+  SweptScript swept{.name = fmt::format("{}, {}", activity, states[static_cast<std::size_t>(state)]),
+                    .script = {.settings = model.profile.settings},
+                    .first_step = model.steps().size(),
+                    .voters = joined(joined({model.leader}, model.present()), model.voters),
+                    .subject = model.suspect};
+  perform_once(model, model.profile.focus);
+  if (is_imaged) {  // In real time, a restart or a transfer has no predictable length.
+    model.await_leader();
+    model.require_catch_up();
+    model.wait(1s, 1s);
   }
+  model.wait(model.timeouts(50), model.timeouts(50));  // for work in the background
+  swept.script.steps = model.take_steps();
+  return swept;
 }
-
-namespace {
 
 using Combination = std::pair<Activity, PreparedState>;
 
@@ -91,23 +90,22 @@ std::vector<SweptScript> scripts_of(std::span<const Combination> combinations, b
                                     const Capabilities& capabilities) {
   using enum Activity;
   using enum PreparedState;
-  const std::vector<Activity> supported = supported_activities(capabilities);
   std::vector<SweptScript> all;
   nemesis::Draw random(seed);
   for (auto [activity, state] : combinations) {
     Profile profile = swept_profile(activity, capabilities, random);
-    profile.is_imaged = is_imaged;
     profile.rolls_log_over =
         is_imaged && activity == replication && volume_of(capabilities.target, log_rollover_activity).writes > 0;
     const bool can_fail = profile.settings.nodes >= 3;
     if (!can_fail && state == behind && (activity == replication || activity == snapshot_save)) state = level;
-    if (std::ranges::count(supported, activity) == 0 || (!can_fail && state != level)) continue;
+    if (!supports(capabilities, activity) || (!can_fail && state != level)) continue;
     // Each of a sweep's hundreds of runs would have to repeat those writes.
     if (!is_imaged && activity == snapshot_transfer &&
         !is_cheap(volume_of(capabilities.target, snapshot_install_activity)))
       continue;
     if (activity == membership_change && profile.settings.spares == 0) continue;
-    all.push_back(Generator(profile, capabilities, random).generate_short(state));
+    ClusterModel model(std::move(profile), capabilities, random);
+    all.push_back(generate_short(model, state, is_imaged));
   }
   return all;
 }
