@@ -27,7 +27,7 @@ harness_library(spec
 ordeal_test(harness_spec_test PART_OF harness_test
   SOURCES
     testdata_test.cc schema/stored_names_test.cc
-    generate/growth_script_test.cc generate/random_script_test.cc
+    generate/growth_script_test.cc generate/random_script_test.cc generate/rare_faults_test.cc
     plan/consistency_section_test.cc plan/hosts_test.cc plan/open_choices_test.cc plan/plan_test.cc
     plan/plan_yaml_test.cc plan/schedule_file_test.cc plan/timeouts_test.cc
     schema/units_test.cc

@@ -35,7 +35,8 @@ struct Case {
 
   std::string_view name;
   int needs = 0;
-  std::size_t weight = 1;  // its turns in each cycle
+  int weight = 1;  // its turns in each cycle
+  static constexpr int max_weight = 12;
 
   bool is_supported(const Capabilities& capabilities) const;
 };
@@ -44,8 +45,10 @@ struct Case {
 template <typename Row, std::size_t size>
 const Row* case_at(std::uint64_t turn, const Row (&rows)[size], const Capabilities& capabilities) {
   std::vector<const Row*> cycle;
-  for (const Row& row : rows) {
-    if (row.is_supported(capabilities)) cycle.insert(cycle.end(), row.weight, &row);
+  for (int slot = 0; slot < Case::max_weight; ++slot) {  // spreads the turns of each row over the cycle
+    for (const Row& row : rows) {
+      if (slot * row.weight % Case::max_weight < row.weight && row.is_supported(capabilities)) cycle.push_back(&row);
+    }
   }
   return cycle.empty() ? nullptr : cycle[turn % cycle.size()];
 }

@@ -184,6 +184,11 @@ void disturb_installation(ClusterModel& model) {
     act_after_rename(model, subject, Activity::snapshot_transfer, [&] { model.heal(absence); });
   } else if (model.one_in(3)) {
     crash_at_file_operation(model, {subject}, Activity::snapshot_transfer, [&] { model.heal(absence); });
+  } else if (!is_killed && model.capabilities.can({nemesis::DiskFullSpec{}}) && model.one_in(5)) {
+    model.absences.push_back({{subject}, model.inject(nemesis::DiskFull{}, {subject})});
+    model.heal(absence);
+    model.add(script::Await{installation.what, 1s + model.timeouts(300), /*may_not_happen=*/true});
+    model.wait(100ms, 300ms);
   } else {
     if (model.profile.has(Failure::disk_error) && !model.one_in(4))  // as the leader prepares what the subject lacks
       model.degradations.push_back(model.inject(
@@ -241,19 +246,46 @@ void compared(ClusterModel& model) {
   model.wait(100ms, 300ms);
 }
 
+// Gives a turn to each kind of fault that the other cases and strategies choose rarely or never. A preallocated log
+// needs no space, so a full disk must meet other work: a snapshot, an action or a log rollover.
+void inject_rare_faults(ClusterModel& model) {
+  using namespace nemesis;
+  // A correct system may be unable to return to its old version.
+  std::vector<Fault> faults{Transfer{}, DiskFull{}, IoError{},    CrashLoop{},
+                            Stop{},     Starve{},   DnsFailure{}, Upgrade{{}, /*keep=*/true}};
+  std::erase_if(faults, [&](const Fault& fault) { return !model.capabilities.can(entry_of({.fault = fault}, {})); });
+  model.random.shuffle(faults);
+  for (const Fault& fault : faults) {
+    const bool fills_disk = std::holds_alternative<DiskFull>(fault),
+               on_names = std::holds_alternative<DnsFailure>(fault);
+    const std::string subject = model.pick(std::holds_alternative<Transfer>(fault) ? model.followers() : model.voters);
+    const bool acts = fills_disk && supports(model.capabilities, Activity::action) && model.one_in(2);
+    model.switch_load(!acts);  // or the node would run out of space before the action
+    model.degradations.push_back(model.inject(fault, {subject}));
+    if (acts) model.degradations.push_back(model.some_action(subject));
+    if (on_names) model.heal(model.reset_connections({subject}));
+    script::Bulk bulk{.at = model.leader, .count = 128, .keys = 32, .concurrency = 16, .within = fills_disk ? 10s : 1s};
+    if (fills_disk && model.one_in(4)) model.force(bulk, log_rollover_activity);
+    model.wait(200ms, 400ms);
+    model.add(bulk);
+    model.heal_everything();
+    if (on_names) model.restart({subject});  // a correct process may cache the failed lookups
+    model.await_leader();
+    model.require_catch_up();
+  }
+}
+
 struct StorageCase : Case {
   Activity focus;
   void (*round)(ClusterModel&);
+  bool is_repeated = true;  // false: one round, on three nodes
 };
 constexpr StorageCase storage_cases[]{
-    {{"action", Case::actions}, Activity::action, compared<crash_during_action>},
-    {{"snapshot-transfer", Case::peers}, Activity::snapshot_transfer, disturb_installation},
-    {{"replication"}, Activity::replication, compared<crash_during_writes>},
-    {{"action", Case::actions}, Activity::action, compared<crash_during_action>},
-    {{"snapshot-transfer", Case::peers}, Activity::snapshot_transfer, disturb_installation},
-    {{"action", Case::actions}, Activity::action, compared<crash_during_action>},
+    {{"action", Case::actions, 3}, Activity::action, compared<crash_during_action>},
+    {{"snapshot-transfer", Case::peers, 2}, Activity::snapshot_transfer, disturb_installation},
+    {{"replication", 0, 2}, Activity::replication, compared<crash_during_writes>},
+    {{"rare faults"}, Activity::snapshot_save, inject_rare_faults, /*is_repeated=*/false},
     {{"snapshot-save"}, Activity::snapshot_save, compared<crash_during_writes>},
-    {{"replication"}, Activity::replication, compared<crash_during_writes>},
     {{"restart"}, Activity::restart, compared<crash_during_recovery>},
     {{"election", Case::io_errors}, Activity::election, compared<fail_disk_during_election>},
 };
@@ -264,7 +296,12 @@ script::Script storage_script(std::uint64_t seed, const Capabilities& capabiliti
   if (!capabilities.can({nemesis::KillSpec{}})) return storm_script(seed, capabilities);
   const StorageCase& row = *case_at(seed, storage_cases, capabilities);
   nemesis::Draw random(seed);
-  ClusterModel model(storage_profile(row.focus, capabilities, random), capabilities, random);
+  Profile profile = storage_profile(row.focus, capabilities, random);
+  if (!row.is_repeated) {
+    profile.scale.episodes = 1;
+    profile.settings.nodes = std::clamp(3, capabilities.target.nodes.least, capabilities.target.nodes.most);
+  }
+  ClusterModel model(std::move(profile), capabilities, random);
   model.start(/*with_load=*/true);
   model.repeat([&](bool) { row.round(model); });
   model.wait(400ms, 600ms);  // So far, the load may have met only stopped nodes.
