@@ -181,6 +181,10 @@ class LocalCampaign {
     if (outcome.results) ++checked_;
     if (!options_.scratch.empty()) move_to_store(run.directory, options_.store / row.folder);
     row = ledger_.add(row, outcome, behaviors);
+    nemesis::FaultKinds::for_each([&]<typename Spec>(std::type_identity<Spec>) {
+      if (outcome.results && run.test.capabilities().can({Spec{}}) && allowed_faults_.insert(Spec::Fault::name).second)
+        index_.add_allowed_fault(row_.id, std::string(Spec::Fault::name));
+    });
     index_.spend(row_.id, spent().count());
     const std::uint64_t expected = scheduler_.finish(run.id, outcome).disk_bytes;
     overhead_ = std::max(overhead_, row.bytes - std::min(row.bytes, expected));
@@ -219,9 +223,10 @@ class LocalCampaign {
                            .store = options_.store},
                           index_.brief_runs(row_.id)};
   std::map<std::uint64_t, RunRow> running_;
-  std::map<std::uint64_t, RunSpec> repeats_;  // in real time, by number
-  std::set<std::string> announced_;           // avoided features
-  std::uint64_t overhead_ = 0;                // the most by which a run directory has exceeded the estimate of its data
+  std::map<std::uint64_t, RunSpec> repeats_;   // in real time, by number
+  std::set<std::string> announced_;            // avoided features
+  std::set<std::string_view> allowed_faults_;  // that the index has
+  std::uint64_t overhead_ = 0;  // the most by which a run directory has exceeded the estimate of its data
   int harness_failures_ = 0;
   std::uint64_t checked_ = 0;  // how many runs reached a verdict
 };

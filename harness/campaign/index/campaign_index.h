@@ -130,8 +130,9 @@ enum class Covered : std::uint8_t {
   situations = 2,
   situations_under_faults = 3,
   missing = 4,
-  unverified = 5,         // see Results; without effect if the run tested nothing
-  undecided_commands = 6  // by the name of their coverage point
+  unverified = 5,          // see Results; without effect if the run tested nothing
+  undecided_commands = 6,  // by the name of their coverage point
+  allowed_faults = 7       // the kinds, without counts
 };
 
 // How often something occurred during a night. `with_effect` counts, of an operation, how often it returned ok; of a
@@ -249,6 +250,7 @@ class CampaignIndex {
   double median_first_verdict_s(std::int64_t campaign, const std::string& build);  // 0: no run has that time
 
   std::vector<UntestedPart> untested(std::int64_t campaign, bool failures_are_known);
+  void add_allowed_fault(std::int64_t campaign, const std::string& kind);
   std::vector<CoverageRow> coverage(std::int64_t campaign, Covered what);
   std::vector<FirstSeen> behaviors(std::int64_t campaign, BehaviorKind kind);  // ordered by run
   void set_code_coverage(std::int64_t campaign, const BuildCoverage& build);

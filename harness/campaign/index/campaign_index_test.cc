@@ -76,6 +76,17 @@ TEST_F(CampaignIndexTest, WhatEndedIsThereWhenItIsOpenedAgain) {
   EXPECT_EQ(index.coverage(night.id, Covered::operations).at(0).times, 16U);
 }
 
+TEST_F(CampaignIndexTest, ReportsAnAllowedFaultThatNoRunInjected) {
+  Results results;
+  results.faults["kill one"] = {.injected = 3, .with_effect = 2};
+  CampaignIndex index(folder_.path());
+  const std::int64_t id = begin(index, "2026-12-18T05:00:00Z");
+  index.add_run(id, run(1, RunStatus::passed), results);
+  for (const char* kind : {"kill", "disk-full", "disk-full"}) index.add_allowed_fault(id, kind);
+  EXPECT_THAT(summarize_campaign(index, index.campaign(id).value(), {}, "2026-12-18").faults,
+              testing::ElementsAre(testing::FieldsAre("kill one", 3, 2), testing::FieldsAre("disk-full", 0, 0)));
+}
+
 TEST_F(CampaignIndexTest, OfTheFirstVersionKeepsItsRunsAndWhatTheyCovered) {
   Results results;
   results.faults["kill one"] = {.injected = 3, .with_effect = 2};

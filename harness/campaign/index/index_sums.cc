@@ -47,6 +47,10 @@ double CampaignIndex::median_first_verdict_s(std::int64_t campaign, const std::s
       .single<double>();
 }
 
+void CampaignIndex::add_allowed_fault(std::int64_t campaign, const std::string& kind) {
+  database_.run("REPLACE INTO covered VALUES (?, ?, ?, '', 0, 0, 0)", campaign, Covered::allowed_faults, kind);
+}
+
 std::vector<CoverageRow> CampaignIndex::coverage(std::int64_t campaign, Covered what) {
   return database_
       .prepare(

@@ -15,6 +15,7 @@
 #include "harness/campaign/numbered_run.h"
 #include "harness/campaign/summary/bug_identity.h"
 #include "harness/campaign/summary/regressions.h"
+#include "harness/campaign/summary/search_depth.h"
 #include "harness/campaign/sweep/campaign_sweeps.h"
 #include "harness/text/escape.h"
 
@@ -210,6 +211,9 @@ CampaignSummary summarize_campaign(CampaignIndex& index, const CampaignRow& camp
   night.failures = groups_of(index, campaign, known, today);
   sort_out_known(known, today, index, night);
   night.faults = index.coverage(campaign.id, Covered::faults);
+  for (const CoverageRow& allowed : index.coverage(campaign.id, Covered::allowed_faults)) {
+    if (!sums_by_kind(night.faults).contains(allowed.what)) night.faults.push_back(allowed);
+  }
   for (const CoverageRow& row : index.coverage(campaign.id, Covered::missing))
     night.missing.push_back(valid_utf8(row.what));
   night.operations = index.coverage(campaign.id, Covered::operations);

@@ -10,7 +10,6 @@
 #include "checker/coverage/situations.h"
 #include "harness/campaign/numbered_run.h"
 #include "harness/text/quantities.h"
-#include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
 namespace {
@@ -60,6 +59,25 @@ std::vector<RaftActivity> raft_activities(const CampaignSummary& night) {
           {"membership changes", effective({"membership"}), "that took effect"}};
 }
 
+std::map<std::string, CoverageRow> sums_by_kind(const std::vector<CoverageRow>& rows) {
+  std::map<std::string, CoverageRow> sums;
+  for (const CoverageRow& row : rows) {
+    CoverageRow& sum = sums[row.what.substr(0, row.what.find(' '))];
+    sum.times += row.times;
+    sum.with_effect += row.with_effect;
+  }
+  return sums;
+}
+
+std::string faults_without_effect(const CampaignSummary& night) {
+  std::vector<std::string> kinds;
+  for (const auto& [kind, sum] : sums_by_kind(night.faults)) {
+    if (sum.with_effect == 0)
+      kinds.push_back(fmt::format("{} ({})", kind, sum.times > 0 ? counted(sum.times, "attempt") : "not injected"));
+  }
+  return fmt::to_string(fmt::join(kinds, ", "));
+}
+
 std::vector<std::string> unreached_points(const CampaignSummary& night) {
   std::vector<std::string> sentences;
   if (night.situations.empty()) return sentences;  // no run has results
@@ -74,10 +92,8 @@ std::vector<std::string> unreached_points(const CampaignSummary& night) {
         fmt::format("{} ({})", situation.words,
                     point != nullptr ? point->why_never : fmt::format("unknown: no run observed {}", field)));
   }
-  std::vector<std::string_view> unused = nemesis::kinds_of_faults();
-  std::erase(unused, nemesis::Transfer::name);  // a step requests it without recording a fault
-  for (const CoverageRow& row : night.faults) std::erase(unused, row.what.substr(0, row.what.find(' ')));
-  if (!unused.empty()) sentences.push_back(fmt::format("faults that no run injected: {}", fmt::join(unused, ", ")));
+  if (const std::string kinds = faults_without_effect(night); !kinds.empty())
+    sentences.push_back("faults that never took effect: " + kinds);
   return sentences;
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,8 +21,12 @@ struct RaftActivity {
 
 std::vector<RaftActivity> raft_activities(const CampaignSummary& night);
 
+std::map<std::string, CoverageRow> sums_by_kind(const std::vector<CoverageRow>& rows);  // "kill leader" is a kill
+// Lists the allowed kinds that never took effect: "disk-full (2 attempts), stop (not injected)".
+std::string faults_without_effect(const CampaignSummary& night);
+
 // One sentence for each coverage point that no run reached, or that the target cannot show, and one for the kinds of
-// faults that no run injected.
+// faults that never took effect.
 std::vector<std::string> unreached_points(const CampaignSummary& night);
 
 // Whether it is a search with too few runs for the generators to try each of their activities once.

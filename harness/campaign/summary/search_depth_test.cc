@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "harness/campaign/summary/campaign_report.h"
+#include "harness/campaign/summary/summary_reports.h"
 
 namespace ordeal::harness {
 namespace {
@@ -39,10 +40,13 @@ TEST(SearchDepth, TheNextCommandHasTheBudgetOfTheAdvice) {
   EXPECT_THAT(command_after(night, "store", {"campaign", "general"}), testing::EndsWith("--budget 50h"));
 }
 
-TEST(SearchDepth, NamesTheFaultsThatNoRunInjected) {
-  const CampaignSummary night{.faults = {{"kill leader", 5, 4}}, .situations = {{.name = "election-under-load"}}};
-  EXPECT_THAT(unreached_points(night).back(),
-              testing::AllOf(HasSubstr("no run injected"), HasSubstr("clock"), testing::Not(HasSubstr("kill"))));
+TEST(SearchDepth, NamesTheFaultsThatNeverTookEffect) {
+  CampaignSummary night = ten_minute_search(300);
+  night.faults = {{"clock"}, {"disk-full", 1, 0}, {"disk-full one", 1, 0}, {"kill", 1, 0}, {"kill leader", 5, 4}};
+  night.situations = {{.name = "election-under-load"}};
+  const std::string words = "never took effect: clock (not injected), disk-full (2 attempts)";
+  EXPECT_THAT(unreached_points(night).back(), testing::EndsWith(words));
+  EXPECT_THAT(to_markdown(night, ""), HasSubstr(words + ".\n"));
 }
 
 TEST(SearchDepth, GivesNoAdviceAfterAFailureOrForFixedTests) {

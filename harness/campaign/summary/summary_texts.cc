@@ -53,13 +53,7 @@ std::string plain_or_code(const std::string& text, std::string_view harmless) {
 std::vector<std::string> never_worked(const CampaignSummary& night) {
   std::vector<std::string> kinds;
   const auto add = [&](const std::vector<CoverageRow>& rows, const char* noun, std::uint64_t min_attempts) {
-    std::map<std::string, CoverageRow> sums;
-    for (const CoverageRow& row : rows) {
-      CoverageRow& sum = sums[row.what.substr(0, row.what.find(' '))];  // "kill leader" is a kill
-      sum.times += row.times;
-      sum.with_effect += row.with_effect;
-    }
-    for (const auto& [kind, sum] : sums) {
+    for (const auto& [kind, sum] : sums_by_kind(rows)) {
       if (sum.with_effect == 0 && sum.times >= min_attempts) kinds.push_back(valid_utf8(kind) + noun);
     }
   };
@@ -222,6 +216,9 @@ std::string coverage_markdown(const CampaignSummary& night) {
     text += fmt::format("- Code of build {}: {}.{}\n", code(build.name), totals_text(build.totals),
                         note.empty() ? "" : " " + plain_or_code(note, " ,.;-") + ".");
   }
+  if (const std::string kinds = faults_without_effect(night);
+      !kinds.empty() && defines_search(night.campaign.definition))
+    text += fmt::format("- Faults that never took effect: {}.\n", plain_or_code(kinds, " ,()-"));
   if (const std::string advice = search_length_advice(night); !advice.empty()) text += "- " + advice + "\n";
   return text.empty() ? "" : "\nCoverage:\n" + text;
 }
