@@ -41,7 +41,7 @@ std::vector<Excuse> excuses_of(const Plan& plan, const Target& target, const Run
   if (const Overload& overload = stages.overload_under_load;
       overload.seconds > 0 && stages.load_ended &&
       (stages.outage_was_overloaded || overload.explains_failure_in(*stages.load_ended - *stages.load_began)))
-    excuses.push_back(excuse_of_outages(words_of(overload.worst, plan.nodes), *stages.load_began, {steps}));
+    excuses.push_back(excuse_of_outages(words_of(overload.worst, plan.nodes), *stages.load_began, {steps, operations}));
   // A node may detect the damage with an assertion, or with a message that the target file describes.
   for (const auto& [node, since] : stages.damaged) {
     Excuse excuse{.reason = "a file was corrupted",

@@ -112,6 +112,19 @@ TEST(Liveness, IsNotMissedOnAMachineThatDidNotBearTheNodes) {
   }
 }
 
+TEST(Overload, ExcusesAStalledWatchButNoWrongOne) {
+  const std::tuple<int, Verdict, Verdict> cases[] = {{0, Verdict::unavailable, Verdict::unavailable},
+                                                     {1, Verdict::unavailable, Verdict::unavailable},
+                                                     {9, Verdict::unavailable, Verdict::not_exercised},
+                                                     {9, Verdict::invalid, Verdict::invalid}};
+  for (const auto& [overloaded_seconds, found, decided] : cases) {
+    checker::History history{stage_event(stage::load_began)};
+    history.insert(history.end(), static_cast<std::size_t>(overloaded_seconds), machine_event({.wait = 400ms}));
+    history.emplace_back(stage_event(stage::load_ended)).time = 20s;
+    EXPECT_EQ(after_excuses({"watch", found}, stages_of(history)).verdict, decided) << overloaded_seconds;
+  }
+}
+
 checker::Event stage_at(std::string_view name, std::chrono::nanoseconds time) {
   checker::Event event = stage_event(name);
   event.time = time;
