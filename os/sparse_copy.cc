@@ -2,9 +2,24 @@
 
 #include <sys/stat.h>
 
-#include "os/descriptor.h"
-
 namespace ordeal::os {
+
+// Preallocated space counts as data once it is in the page cache, and reading it there makes the kernel read further.
+void for_each_data_block(const Descriptor& file, const std::function<void(std::uint64_t, std::string)>& visit) {
+  static const std::string zeros(data_block_bytes, '\0');
+  ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_RANDOM);
+  bool has_met_zeros = false;
+  for (off_t data = 0; (data = ::lseek(file.get(), data, SEEK_DATA)) >= 0;) {
+    const std::uint64_t offset = static_cast<std::uint64_t>(data) / data_block_bytes * data_block_bytes;
+    data = static_cast<off_t>(offset + data_block_bytes);
+    std::string block = file.read_at(offset, data_block_bytes);
+    if (!zeros.starts_with(block)) {
+      visit(offset, std::move(block));
+    } else if (!std::exchange(has_met_zeros, true)) {
+      ::posix_fadvise(file.get(), data, 0, POSIX_FADV_DONTNEED);
+    }
+  }
+}
 
 void copy_sparse(const std::filesystem::path& from, const std::filesystem::path& to, Copies& copies) {
   struct stat original{};
@@ -26,11 +41,8 @@ void copy_sparse(const std::filesystem::path& from, const std::filesystem::path&
   const Descriptor copy(
       ::open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, static_cast<mode_t>(status.permissions()) & 0777));
   require(source.is_open() && copy.is_open() && ::ftruncate(copy.get(), static_cast<off_t>(source.size())) == 0);
-  for (off_t at = 0; (at = ::lseek(source.get(), at, SEEK_DATA)) >= 0;) {
-    const std::string piece = source.read_at(static_cast<std::uint64_t>(at), 64 << 10);
-    require(!piece.empty() && copy.write_at(static_cast<std::uint64_t>(at), piece));
-    at += std::ssize(piece);
-  }
+  for_each_data_block(source,
+                      [&](std::uint64_t offset, const std::string& block) { require(copy.write_at(offset, block)); });
 }
 
 }  // namespace ordeal::os

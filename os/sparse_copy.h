@@ -1,14 +1,25 @@
-// Copies directory trees whose files may have holes. Any thread.
+// Reads files, and copies directory trees, without spending time on holes and preallocated space. Any thread.
 
 #pragma once
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <map>
+#include <string>
 #include <utility>
 
+#include "os/descriptor.h"
+
 namespace ordeal::os {
+
+inline constexpr std::uint64_t data_block_bytes = 16 << 10;
+
+// Visits each aligned block that is not all zeros. The last one may be shorter.
+void for_each_data_block(const Descriptor& file,
+                         const std::function<void(std::uint64_t offset, std::string bytes)>& visit);
 
 using Inode = std::pair<dev_t, ino_t>;
 using Copies = std::map<Inode, std::filesystem::path>;  // by the inode of the original

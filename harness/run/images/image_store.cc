@@ -2,14 +2,12 @@
 
 #include <system_error>
 
-#include "os/descriptor.h"
+#include "os/sparse_copy.h"
 
 namespace ordeal::harness {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr std::uint64_t block_bytes = 16 << 10;
 
 void require_io(bool has_succeeded, const fs::path& path) {
   if (!has_succeeded) throw std::system_error(errno, std::generic_category(), "crash image of " + path.string());
@@ -32,24 +30,19 @@ ImageEntry ImageStore::read_entry(const fs::path& path) {
   if (is_symlink(status) || is_directory(status)) return entry;
   const os::Descriptor file = os::open_file(path);
   require_io(file.is_open(), path);
-  ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_RANDOM);  // read-ahead turns preallocated space into data
   entry.size = file.size();
-  for (off_t data = 0; (data = ::lseek(file.get(), data, SEEK_DATA)) >= 0;) {
-    const std::uint64_t offset = static_cast<std::uint64_t>(data) / block_bytes * block_bytes;
-    data = static_cast<off_t>(offset + block_bytes);
-    std::string block = file.read_at(offset, block_bytes);
-    if (block.find_first_not_of('\0') == std::string::npos) continue;
+  os::for_each_data_block(file, [&](std::uint64_t offset, std::string block) {
     const auto [stored, is_new] = blocks_.insert(std::move(block));
     if (is_new) bytes_ += stored->size();
     entry.blocks[offset] = &*stored;
-  }
+  });
   return entry;
 }
 
 std::uint64_t data_bytes(const DirectoryImage& image) {
   std::uint64_t blocks = 0;
   for (const auto& [name, entry] : image) blocks += entry.blocks.size();
-  return blocks * block_bytes;
+  return blocks * os::data_block_bytes;
 }
 
 void restore_image(const DirectoryImage& image, const fs::path& directory) {

@@ -74,10 +74,11 @@ SweptScript generate_short(ClusterModel& model, PreparedState state, bool is_ima
                     .voters = joined(joined({model.leader}, model.present()), model.voters),
                     .subject = model.suspect};
   perform_once(model, model.profile.focus);
-  if (is_imaged) {  // In real time, a restart or a transfer has no predictable length.
+  // In real time, a restart or a transfer has no predictable length, and a sweep cuts each single wait short.
+  for (int left = is_imaged ? 4 : 0; left > 0; --left) {
     model.await_leader();
     model.require_catch_up();
-    model.wait(1s, 1s);
+    model.wait(250ms, 250ms);
   }
   model.wait(model.timeouts(50), model.timeouts(50));  // for work in the background
   swept.script.steps = model.take_steps();
