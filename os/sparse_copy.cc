@@ -5,11 +5,12 @@
 namespace ordeal::os {
 
 // Preallocated space counts as data once it is in the page cache, and reading it there makes the kernel read further.
-void for_each_data_block(const Descriptor& file, const std::function<void(std::uint64_t, std::string)>& visit) {
+void for_each_data_block(const Descriptor& file, std::uint64_t from,
+                         const std::function<void(std::uint64_t, std::string)>& visit) {
   static const std::string zeros(data_block_bytes, '\0');
   ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_RANDOM);
   bool has_met_zeros = false;
-  for (off_t data = 0; (data = ::lseek(file.get(), data, SEEK_DATA)) >= 0;) {
+  for (auto data = static_cast<off_t>(from); (data = ::lseek(file.get(), data, SEEK_DATA)) >= 0;) {
     const std::uint64_t offset = static_cast<std::uint64_t>(data) / data_block_bytes * data_block_bytes;
     data = static_cast<off_t>(offset + data_block_bytes);
     std::string block = file.read_at(offset, data_block_bytes);
@@ -41,7 +42,7 @@ void copy_sparse(const std::filesystem::path& from, const std::filesystem::path&
   const Descriptor copy(
       ::open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, static_cast<mode_t>(status.permissions()) & 0777));
   require(source.is_open() && copy.is_open() && ::ftruncate(copy.get(), static_cast<off_t>(source.size())) == 0);
-  for_each_data_block(source,
+  for_each_data_block(source, 0,
                       [&](std::uint64_t offset, const std::string& block) { require(copy.write_at(offset, block)); });
 }
 

@@ -17,8 +17,8 @@ namespace ordeal::os {
 
 inline constexpr std::uint64_t data_block_bytes = 16 << 10;
 
-// Visits each aligned block that is not all zeros. The last one may be shorter.
-void for_each_data_block(const Descriptor& file,
+// Visits each aligned block that is not all zeros, beginning with that of `from`. The last one may be shorter.
+void for_each_data_block(const Descriptor& file, std::uint64_t from,
                          const std::function<void(std::uint64_t offset, std::string bytes)>& visit);
 
 using Inode = std::pair<dev_t, ino_t>;

@@ -31,7 +31,7 @@ ImageEntry ImageStore::read_entry(const fs::path& path) {
   const os::Descriptor file = os::open_file(path);
   require_io(file.is_open(), path);
   entry.size = file.size();
-  os::for_each_data_block(file, [&](std::uint64_t offset, std::string block) {
+  os::for_each_data_block(file, 0, [&](std::uint64_t offset, std::string block) {
     const auto [stored, is_new] = blocks_.insert(std::move(block));
     if (is_new) bytes_ += stored->size();
     entry.blocks[offset] = &*stored;

@@ -29,10 +29,15 @@ constexpr std::uint64_t max_copied_bytes = 4 * MappedCopy::max_bytes;
                                        path.native(), std::strerror(errno)));
 }
 
+// Holes and what lies beyond the end read as zeros already.
 bool write_zeros(const os::Descriptor& file, std::uint64_t from, std::uint64_t to) {
   static const std::string zeros(std::size_t{1} << 16, '\0');
-  for (; from < to; from += zeros.size())
+  for (; from < to; from += zeros.size()) {
+    from =
+        static_cast<std::uint64_t>(::lseek(file.get(), static_cast<off_t>(from), SEEK_DATA));  // large if none follows
+    if (from >= to) break;
     if (!file.write_at(from, std::string_view(zeros).substr(0, to - from))) return false;
+  }
   return true;
 }
 
@@ -181,7 +186,14 @@ void UndoLog::before_resize(const Inode& inode, std::uint64_t from) {
   File& file = files_.at(inode);
   const std::uint64_t size = file.descriptor.size();
   UnsyncedWrites::Write write{.reported = next_++, .offset = from, .size = size, .resizes = true, .time = Clock::now()};
-  if (from < size) write.bytes = file.descriptor.read_at(from, size - from);
+  // A log may be cut off before many megabytes of preallocated space.
+  std::uint64_t data_end = from;
+  os::for_each_data_block(file.descriptor, from,
+                          [&](std::uint64_t offset, const std::string& block) { data_end = offset + block.size(); });
+  if (from < size) {
+    write.length = size - from;
+    write.bytes = file.descriptor.read_at(from, data_end - from);
+  }
   file.before_change(from, size, /*is_durable=*/false);
   file.writes.add(std::move(write));
   file.in_place -= UnsyncedWrites::Ranges::interval_type(from, no_end);

@@ -105,6 +105,18 @@ TEST_F(UndoLogTest, WhatWasSyncedStaysAndWhatWasWrittenAfterwardsIsGone) {
   EXPECT_GE(losses.what[0].age, std::chrono::seconds(9)) << "that of the oldest write, and not of the last";
 }
 
+TEST_F(UndoLogTest, PreallocatedSpaceThatWasCutOffComesBackAsZeros) {
+  create_durably("log", "first second");
+  cut("log", 1 << 20);
+  sync("log");
+  cut("log", 5);
+  write("log", 100'000, "later");
+  log_->lose(/*torn=*/false, 0);
+  std::string expected = "first second";
+  expected.resize(1 << 20);
+  EXPECT_TRUE(os::open_file(path("log")).read_rest() == expected);
+}
+
 TEST_F(UndoLogTest, WritesOverEachOtherAreTakenBackToTheOldestBytes) {
   create_durably("a", "0123456789");
   write("a", 2, "aaaa");

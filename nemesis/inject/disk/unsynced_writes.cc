@@ -89,7 +89,7 @@ UnsyncedWrites::Undone UnsyncedWrites::undo(std::uint64_t size, std::size_t kept
     }
     const bool in_part = i == kept && torn_at > 0;
     const std::uint64_t from = in_part ? torn_at : write.offset;
-    const std::uint64_t end = write.offset + (write.resizes ? write.bytes.size() : write.length);
+    const std::uint64_t end = write.offset + std::max<std::uint64_t>(write.bytes.size(), write.length);
     Ranges lost;
     if (from < end) lost += Ranges::interval_type(from, end);
     lost -= safe.ranges;

@@ -32,7 +32,7 @@ class UnsyncedWrites {
     Mark reported = 0;
     std::uint64_t offset = 0, length = 0;
     std::uint64_t size = 0;  // size of the file before
-    std::string bytes{};     // the bytes that were there before
+    std::string bytes{};     // the bytes that were there before; zeros at their end may be left out
     bool resizes = false;    // everything from `offset` on may change
     bool punches = false;    // makes a hole
     std::chrono::steady_clock::time_point time{};
