@@ -54,7 +54,7 @@ void NodeProcesses::start_alone(const nemesis::Node& name) {
   const std::lock_guard one_at_a_time(starting_);
   is_unobserved_ = true;
   closed_ = false;
-  if (node.disk) node.disk->forget();
+  if (node.disk) node.disk->stop_tracking();
   launch_one(node);
 }
 

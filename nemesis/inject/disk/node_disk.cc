@@ -10,6 +10,7 @@
 
 #include <linux/magic.h>
 #include <sys/vfs.h>
+#include "nemesis/inject/disk/node_call.h"
 #include "nemesis/inject/disk/node_disk_state.h"
 #include "os/open_file_limit.h"
 
@@ -63,6 +64,8 @@ void NodeDisk::State::end_life() {
 
 void NodeDisk::State::handle(std::unique_lock<std::mutex>& lock, const std::shared_ptr<NodeLife>& of,
                              const seccomp_notif& call) {
+  if (const CallKind kind = kind_of(call.data); !is_tracking && kind != CallKind::refused)
+    return answer(*of, call.id, 0, /*let_through=*/kind != CallKind::sync);
   CallOutcome outcome;
   try {
     outcome = decide(static_cast<pid_t>(call.pid), call.data);
@@ -137,6 +140,11 @@ void NodeDisk::forget() {
   state_->blind = false;
   state_->missed_files.clear();
   state_->troubles.clear();
+}
+
+void NodeDisk::stop_tracking() {
+  const std::lock_guard lock(state_->mutex);
+  state_->is_tracking = false;
 }
 
 void NodeDisk::begin(std::uint64_t id, const DiskFault& fault) {

@@ -58,6 +58,8 @@ class NodeDisk {
   // The disk adds its own handler to `others`.
   int begin_life(CallListener::Handlers others = {});
   void forget();  // call it when the folder was emptied
+  // For data that is thrown away: from now on, no change is tracked, and a sync returns at once.
+  void stop_tracking();
 
   void begin(std::uint64_t id, const DiskFault& fault);
   // Ends the fault. Returns how many calls failed or were delayed.

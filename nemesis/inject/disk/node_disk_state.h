@@ -97,6 +97,7 @@ struct NodeDisk::State {
   std::vector<std::thread> workers;
   std::condition_variable job_added, wake;  // `wake` is for syncs that are delayed or held
   bool closing = false;
+  bool is_tracking = true;
 };
 
 }  // namespace ordeal::nemesis
