@@ -21,6 +21,7 @@ script_test(Documents.LinkToWhatIsThere docs.py links)
 script_test(Documents.HaveTheTablesOfToday docs.py tables $<TARGET_FILE:ordeal>)
 add_test(NAME Documents.BuildIntoASite
          COMMAND mkdocs build --config-file ${PROJECT_SOURCE_DIR}/mkdocs.yml --site-dir ${PROJECT_BINARY_DIR}/site)
+script_test(RealBugs.AreToldFromOtherBugs real_bugs_test.py)
 script_test(TestSummary.CountsTestsAndExplainsSkips summarize_tests_test.sh)
 
 if(ORDEAL_LINT)
