@@ -296,8 +296,15 @@ Observation Executor::observe(const script::Conditions& conditions) {
     if (!inferred) reported.push_back(condition);
   }
   if (reported.empty()) return {.holds = true, .seen = "inferred from network traffic"};
-  query(mentioned_in(reported));
-  return decide_in_words(reported, bindings_);
+  const Mentioned mentioned = mentioned_in(reported);
+  query(mentioned);
+  Observation observed = decide_in_words(reported, bindings_);
+  // Some servers respond without any field while they start or elect a leader.
+  for (const auto& [name, view] : bindings_.views) {
+    if (!observed.lacking.empty() && !mentioned.fields.empty() && view.silent.empty() && view.status.empty())
+      return {.silent = name + " reported an empty status"};
+  }
+  return observed;
 }
 
 // The entries of other clients must not be mistaken for a request that was rejected.

@@ -361,6 +361,16 @@ TEST_F(Execution, DoesNotWaitForTheProgressOfARejectedRequestUnderLoad) {
   EXPECT_LT(time_.now().time_since_epoch(), 1s);
 }
 
+TEST_F(Execution, WaitsForANodeWhoseStatusIsEmptyButNotForAFieldThatItsStatusOmits) {
+  nodes_.views["n1"].status = {};
+  nodes_.on_inject = [&] { nodes_.views["n1"].status = {{"term", 1}, {"commit_index", 5}}; };
+  const std::string later = "{pause: {nodes: G, at: 2s, duration: 1ms}}, ";
+  EXPECT_EQ(execute(later + "{await: F.term == 1}"), Verdict::valid);
+  const auto began = time_.now();
+  EXPECT_EQ(execute("{await: F.log_base == 1}"), Verdict::not_exercised);
+  EXPECT_LT(time_.now() - began, 1s);
+}
+
 TEST_F(Execution, BindsTheNamesOfAWaitThatASearchMayMiss) {
   EXPECT_EQ(execute("{await: {leader: M, not: L, within: 1s, may-not-happen: yes}}, {kill: M}", "exploratory: yes"),
             Verdict::valid);
