@@ -97,6 +97,7 @@ class BatchLoop {
     const auto timeout = spec.limits.timeout * (spec.test.clock.is_simulated ? slowest_simulation : 1);
     jobs_.push_back({.spec = spec, .log = log, .began = throttle_.now(), .deadline = Clock::now() + timeout});
     if (spec.rejection.empty()) jobs_.back().child.emplace(options_.program, spec, errors.get());
+    if (const auto& calibration = spec.test.target.target.calibration) throttle_.expect_startup(calibration->startup);
     const bool any_heavy = std::ranges::any_of(jobs_, [](const Job& job) { return job.spec.limits.is_heavy; });
     for (Job& job : jobs_) {
       job.was_alone = jobs_.size() == 1;
@@ -105,7 +106,7 @@ class BatchLoop {
   }
 
   void wait() {
-    constexpr std::chrono::milliseconds poll_interval{250}, idle_window{750};
+    constexpr std::chrono::milliseconds poll_interval{250};
     std::vector<pollfd> exits;
     for (Job& job : jobs_) {
       if (!job.child) continue;
@@ -114,7 +115,7 @@ class BatchLoop {
       exits.push_back({.fd = job.child->process().pollable(), .events = POLLIN, .revents = 0});
     }
     ::poll(exits.data(), exits.size(), poll_interval.count());
-    if (Clock::now() < sampled_at_ + idle_window) return;
+    if (Clock::now() < sampled_at_ + throttle_.idle_window()) return;
     const ProcessorTime before = std::exchange(cpu_time_, processor_time());
     throttle_.observe_idle(idle_share(before, cpu_time_), static_cast<int>(jobs_.size()));
     sampled_at_ = Clock::now();

@@ -11,10 +11,14 @@
 //
 // A heavy run slows all others while it lasts, however few they are. Their reports never take the number below half of
 // the usual one, and do not keep it down.
+//
+// A system that needs several seconds to start may need whole CPUs. It begins with fewer runs, and the idle time is
+// averaged over a whole start, so that a quiet moment does not admit more. A system that only waits gets them soon.
 
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 
 namespace ordeal::harness {
@@ -25,6 +29,14 @@ class Throttle {
   Throttle(int usual, int most) : usual_(std::clamp(usual, 1, most)), most_(most), limit_(usual_), ceiling_(most) {}
 
   int limit() const { return limit_; }
+  std::chrono::nanoseconds idle_window() const { return idle_window_; }  // the time between calls of observe_idle()
+
+  // A run begins whose cluster needs this long to start.
+  void expect_startup(std::chrono::nanoseconds startup) {
+    if (startup <= std::max(light_startup, idle_window_)) return;
+    idle_window_ = startup;
+    limit_ = std::clamp(static_cast<int>(usual_ * light_startup / startup), 1, limit_);
+  }
 
   // Counts the observations; a run is known by the moment at which it began.
   using Moment = std::uint64_t;
@@ -55,9 +67,11 @@ class Throttle {
 
  private:
   static constexpr double none = 0.03, spare = 0.12, plenty = 0.6;  // shares of idle time
+  static constexpr std::chrono::nanoseconds light_startup = std::chrono::seconds(2);
 
   const int usual_, most_;
   int limit_, ceiling_;
+  std::chrono::nanoseconds idle_window_ = std::chrono::milliseconds(750);
   Moment now_ = 0, last_busy_ = 0, last_lowered_ = 0;
   int quiet_ = 0;  // runs since the last overload, or since more were allowed
 };

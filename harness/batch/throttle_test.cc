@@ -63,5 +63,24 @@ TEST(Throttle, DoesNotCollapseBesideAHeavyRunAndRecoversAtOnce) {
   EXPECT_EQ(throttle.limit(), 8);
 }
 
+TEST(Throttle, BeginsWithFewerRunsOfASystemThatStartsSlowlyAndWatchesAWholeStart) {
+  using namespace std::chrono_literals;
+  const struct {
+    std::chrono::milliseconds startup, window;
+    int limit;
+  } systems[] = {{0ms, 750ms, 4}, {2s, 750ms, 4}, {2500ms, 2500ms, 3}, {5s, 5s, 1}, {60s, 60s, 1}};
+  for (const auto& [startup, window, limit] : systems) {
+    Throttle throttle(4, 32);
+    throttle.expect_startup(startup);
+    EXPECT_EQ(throttle.limit(), limit) << startup.count();
+    EXPECT_EQ(throttle.idle_window(), window) << startup.count();
+    throttle.observe_idle(0.1, limit);
+    EXPECT_EQ(throttle.limit(), limit) << "busy CPUs admit no more";
+    throttle.observe_idle(0.9, limit);
+    throttle.expect_startup(startup);
+    EXPECT_EQ(throttle.limit(), 2 * limit) << "a later run does not undo an increase";
+  }
+}
+
 }  // namespace
 }  // namespace ordeal::harness
