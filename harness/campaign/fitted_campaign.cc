@@ -1,6 +1,7 @@
 #include "harness/campaign/fitted_campaign.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <functional>
@@ -80,6 +81,32 @@ void leave_out_unavailable(Campaign& campaign, const std::function<void(const st
   if (left_out == 0 || kept.empty()) return;
   campaign.plans = std::move(kept);
   print(fmt::format("skipping {} whose faults this machine lacks; see `ordeal doctor`", counted(left_out, "test")));
+}
+
+// Removes the shipped scenarios that make a certain node the leader, if `transfer` does not name the successor. Another
+// node would often win, and the run would be inconclusive.
+void leave_out_named_successors(Campaign& campaign, const Target& target,
+                                const std::function<void(const std::string&)>& print) {
+  if (!target.transfer) return;
+  const ProbeSpec& probe = target.transfer->question;
+  std::string text = fmt::format("{} {} {} {} {}", probe.request.url, probe.request.body, probe.address, probe.send,
+                                 fmt::join(probe.command, " "));
+  for (const HeaderTemplate& header : probe.request.headers) text += header.value;
+  if (text.find("${member.") != std::string::npos) return;
+  const auto names_successor = [](const script::Step& step) {
+    const auto* transfer = std::get_if<script::TransferLeadership>(&step.action);
+    return transfer != nullptr && transfer->expect == script::Expect::done;
+  };
+  std::vector<CampaignPlan> kept = campaign.plans;
+  for (const script::Scenario& scenario : load_shipped_scenarios(target)) {
+    if (std::ranges::none_of(script::compile(scenario, target).script.steps, names_successor)) continue;
+    const std::filesystem::path file = config_directory() / "scenarios" / (scenario.script.settings.name + ".yaml");
+    std::erase_if(kept, [&](const CampaignPlan& plan) { return plan.file == file; });
+  }
+  if (kept.empty() || kept.size() == campaign.plans.size()) return;
+  print(fmt::format("skipping {} in which a certain node must become leader; `transfer` does not use ${{member.id}}",
+                    counted(campaign.plans.size() - kept.size(), "scenario")));
+  campaign.plans = std::move(kept);
 }
 
 // The target never served, or it failed after a system call that the simulator lacks.
@@ -222,6 +249,7 @@ void leave_out_unsupported(Campaign& campaign, const std::function<void(const st
         "the target supports none of the campaign's scenarios; run `ordeal list scenarios --target {}` to see why",
         *targets.begin()));
   }
+  if (loaded.size() == 1) leave_out_named_successors(campaign, loaded.front(), print);
   if (left_out == 0) return;
   print(fmt::format("skipping {}; run `ordeal list scenarios --target {}` for the reasons",
                     counted(left_out, "unsupported scenario"), campaign.builds.front().target));

@@ -233,6 +233,15 @@ TEST_F(OrdealRunsSimulated, LeaveOutScenariosThatTheTargetCannotPlay) {
   EXPECT_EQ(ordeal({"campaign", "night.yaml", "--target", "./fixed.yaml", "--without", "short"}).exit_code, 254);
 }
 
+TEST_F(OrdealRunsSimulated, LeaveOutScenariosThatNameTheNextLeaderIfTheTargetChoosesIt) {
+  write_all(folder_ / "steps-down.yaml", "extends: raftd\ntransfer: {body: '{}'}\n");
+  write_all(folder_ / "night.yaml",
+            "{name: night, seeds: [1], plans: [{scenario: failed-hand-over-ends}, ./short.yaml]}");
+  const Finished night = ordeal({"campaign", "night.yaml", "--target", "./steps-down.yaml"});
+  EXPECT_TRUE(contains(night.err, "skipping 1 scenario in which a certain node must become leader")) << night.err;
+  EXPECT_FALSE(contains(night.err, "failed-hand-over-ends")) << night.err;
+}
+
 // For example when a program is given as raftd that is not raftd.
 TEST_F(OrdealRunsSimulated, AreNotBegunAgainAndAgainWhereNoneComesToAnything) {
   write_all(folder_ / "none.yaml", "name: none\nbudget: 10m\nplans: [{plan: ./short.yaml}, {scenario: split-brain}]\n");
