@@ -239,9 +239,9 @@ bool addresses_all_nodes(const Script& script, const Target& target) {
 Compiled compile(const Scenario& scenario, const Capabilities& capabilities) {
   Compiled compiled = compile_script(scenario.script, scenario, capabilities);
   if (!scenario.names_target) {
-    compiled.unsupported.insert(
-        compiled.unsupported.begin(),
-        "the scenario needs target-specific flags, and its `extra-args` have no entry for " + capabilities.target.name);
+    compiled.unsupported.insert(compiled.unsupported.begin(),
+                                "the scenario needs another server's flags: its `extra-args` have no entry for " +
+                                    capabilities.target.name + "; see docs/reference/shipped-scenarios.md");
   }
   if (compiled.unsupported.empty() || !scenario.fallback) return compiled;
   return compile_script(*scenario.fallback, scenario, capabilities);
