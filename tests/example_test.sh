@@ -17,6 +17,8 @@ has_toolchain() {
     [ -n "$(go env GOTOOLCHAIN)" ]  # such a Go downloads the version that go.mod requires
   elif [ -e Cargo.toml ]; then
     cargo clippy --version && cargo fmt --version && cargo metadata --no-deps --offline
+  elif [ -e src/main.cpp ]; then
+    [ -e "${NURAFT_PREFIX:-/usr/local}/include/libnuraft/nuraft.hxx" ]
   else
     javac -version && mvn --version
   fi

@@ -34,9 +34,9 @@ changed_since_baseline() {
     git ls-files --others --exclude-standard '*.cc' '*.h'
 }
 
-cxx='\.(cc|h)$'
+cxx='\.(cc|h)$'  # the example on NuRaft uses .cpp and .hpp, because clang-tidy would need that library's headers
 case $1 in
-  clang-format) files_matching "$cxx" | run_on_files clang-format-19 --dry-run -Werror ;;
+  clang-format) files_matching '\.(cc|h|cpp|hpp)$' | run_on_files clang-format-19 --dry-run -Werror ;;
   shellcheck)
     mapfile -t files < <(files_matching .)
     grep -lE '^(#!.*sh$|# shellcheck shell=)' "${files[@]}" | run_on_files shellcheck -x --severity=warning ;;

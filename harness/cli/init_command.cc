@@ -211,7 +211,7 @@ Action declare_init(CLI::App& app) {
   auto library = std::make_shared<std::string>();
   app.add_option("--library", *library,
                  "Copy the example server for this Raft library into the directory NAME: hashicorp-raft, etcd-raft, "
-                 "openraft, raft-rs, sofa-jraft, ratis or microraft")
+                 "openraft, raft-rs, sofa-jraft, ratis, microraft or nuraft")
       ->type_name("LIBRARY");
   auto ci = std::make_shared<CiOptions>();
   app.add_option("--ci", ci->system, "Write a check for pull requests and a nightly job, instead of a target file")
