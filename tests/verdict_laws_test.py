@@ -248,6 +248,13 @@ class Images(Project):
     def test_a_node_that_needs_its_peers_is_no_candidate(self):
         self.images(2, ["needs-peer"], "of no use .* No image showed a symptom", nodes=3)
 
+    def test_an_outage_while_images_are_taken_is_no_failure(self):
+        self.build("pauses-writes")
+        steps = [write(1), *[step for value in range(2, 9) for step in ({"sleep": "500ms"}, write(value))], {"sleep": "12s"}]
+        test = self.scenario(*steps, availability={"within": "2s"})
+        self.expect(0, "scenario", test, "--sweep", "--images", "--deterministic")
+        self.expect(1, "scenario", test, "--sweep", "--aim=unlink", says="no write succeeded")
+
     def test_a_campaign_reports_the_confirming_run_in_real_time(self):
         self.target(nodes=1)
         campaign = "campaign", self.save("night", {"plans": [{"scenario": "images", "aim": ["replication"]}],

@@ -68,6 +68,9 @@ NumberedRun RunScheduler::assign_by_share(NumberedRun first) {
     });
   };
   first.plan = shares_.next(is_ready).value_or(first.plan);
+  for (const auto& [place, sweep] : sweeps_) {  // No other run is as likely to fail.
+    if (sweep.confirms_next()) first.plan = place.first;
+  }
   shares_.take_turn(first.plan);
   // The first seed of an entry depends on the number, so shards and resumed campaigns repeat no run.
   first.seed = next_seeds_.try_emplace(first.plan, nemesis::Draw(first.seed).next_seed() / 2).first->second++;

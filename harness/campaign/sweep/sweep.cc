@@ -37,15 +37,27 @@ bool belongs_to(const Shard& shard, SweepAttempt attempt, bool takes_images) {
   return attempt.is_survey() || shard.has(std::stoull(short_digest(attempt.key()), nullptr, 16) + 1, 1);
 }
 
+// A node waits while its image is taken. The checks must know that, or they would blame the target for an outage.
+generate::SweptScript with_slow_disks(generate::SweptScript swept) {
+  const script::Inject slow{
+      .name = "images", .fault = nemesis::SlowDisk{{}, std::chrono::milliseconds(1)}, .nodes = swept.voters};
+  std::vector<script::Step>& steps = swept.script.steps;
+  steps.insert(steps.begin() + static_cast<std::ptrdiff_t>(swept.first_step), {slow});
+  return swept;
+}
+
 }  // namespace
 
 Test SweepSubject::test_of(const SweepAttempt& attempt) const {
   Test base{.script = test.script, .target = test.target, .build = test.build};
   base.clock.is_simulated = !takes_images || test.clock.is_simulated;
   if (!base.clock.is_simulated) base.gaps = test.gaps;  // a simulation has none
-  Test result = with_script(base, disturbed(scripts[attempt.script], attempt.disturbances, base.capabilities()));
+  const bool is_imaged = takes_images && attempt.is_survey();
+  const generate::SweptScript& swept = scripts[attempt.script];
+  Test result = with_script(
+      base, disturbed(is_imaged ? with_slow_disks(swept) : swept, attempt.disturbances, base.capabilities()));
   result.policy.compact = true;
-  result.policy.takes_images = takes_images && attempt.is_survey();
+  result.policy.takes_images = is_imaged;
   return result;
 }
 
@@ -114,6 +126,7 @@ bool Sweep::advance() {
 
 void Sweep::enqueue_surveys(const SweepAttempt& earlier) {
   const Capabilities capabilities = subject_.takes_images ? subject_.test.capabilities() : subject_.test.target.target;
+  if (subject_.takes_images && !capabilities.can({nemesis::SlowDiskSpec{}})) return;
   for (const auto& kind : words(nemesis::EventKind{})) {
     const bool is_wanted =
         subject_.takes_images ? kind.value == nemesis::EventKind::file_operation : is_point(kind.value);

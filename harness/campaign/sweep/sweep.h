@@ -53,6 +53,7 @@ class Sweep {
   // A pass counts only if the disturbance has happened, so this may make the outcome inconclusive.
   void finish(std::size_t id, const std::filesystem::path& run, RunOutcome& outcome, bool is_kept = true);
 
+  bool confirms_next() const { return !queue_.empty() && !attempts_[queue_.front()].symptom.empty(); }
   std::size_t queued_runs() const { return queue_.size(); }  // of this shard; more follow once points are listed
   SweepReport report() const;
 

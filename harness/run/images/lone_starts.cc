@@ -86,7 +86,7 @@ std::string LoneStarts::start(const NodeImage& image) {
 // A node has recovered its files when it waits for its peers. That takes 50 ms or 5 s, by its language and the load of
 // the machine. In a simulation, the CPU time is hidden, and waiting is free.
 void LoneStarts::await_idle(const nemesis::Node& node) {
-  const std::chrono::milliseconds interval = simulator::guest::is_active ? 500ms : 100ms;
+  const std::chrono::milliseconds interval = simulator::guest::is_active ? 500ms : 50ms;
   const auto deadline = std::chrono::steady_clock::now() + target_.ready_within;
   std::chrono::nanoseconds busy{0};
   for (int idle_intervals = 0; idle_intervals < 2 && std::chrono::steady_clock::now() < deadline;) {

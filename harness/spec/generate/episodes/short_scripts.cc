@@ -138,10 +138,15 @@ std::vector<SweptScript> short_scripts(std::uint64_t seed, const Capabilities& c
 std::vector<SweptScript> image_scripts(std::uint64_t seed, const Capabilities& capabilities) {
   using enum Activity;
   using enum PreparedState;
-  constexpr Combination combinations[]{
-      {snapshot_transfer, behind},  {snapshot_save, behind}, {action, level},   {restart, level},
-      {replication, level},         {truncation, diverged},  {election, level}, {membership_change, level},
-      {snapshot_transfer, diverged}};
+  constexpr Combination combinations[]{{snapshot_transfer, behind},
+                                       {snapshot_save, behind},
+                                       {action, level},
+                                       {restart, level},
+                                       {truncation, diverged},
+                                       {election, level},
+                                       {membership_change, level},
+                                       {snapshot_transfer, diverged},
+                                       {replication, level}};
   return scripts_of(combinations, /*is_imaged=*/true, seed, capabilities);
 }
 
