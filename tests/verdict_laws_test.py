@@ -250,8 +250,7 @@ class Images(Project):
 
     def test_an_outage_while_images_are_taken_is_no_failure(self):
         self.build("pauses-writes")
-        steps = [write(1), *[step for value in range(2, 9) for step in ({"sleep": "500ms"}, write(value))], {"sleep": "12s"}]
-        test = self.scenario(*steps, availability={"within": "2s"})
+        test = self.scenario(*[step for value in range(40) for step in (write(value), {"sleep": "500ms"})])
         self.expect(0, "scenario", test, "--sweep", "--images", "--deterministic")
         self.expect(1, "scenario", test, "--sweep", "--aim=unlink", says="no write succeeded")
 

@@ -65,7 +65,8 @@ Action declare_campaign(CLI::App& app) {
     flags->binaries = {binary};
   });
   add_deterministic(app, flags->deterministic);
-  app.add_flag("--real-time", flags->real_time, "Simulate no run, and so skip sweeps")->excludes("--deterministic");
+  app.add_flag("--real-time", flags->real_time, "Simulate no run, and so sweep only with crash images")
+      ->excludes("--deterministic");
   app.add_flag("--stop-on-failure", flags->stop_on_failure, "Stop at the first new failure");
   app.add_option("--jobs", flags->jobs, "Number of runs in parallel (overrides the campaign file)")
       ->check(CLI::Range(1, 1000));

@@ -40,7 +40,7 @@ bool belongs_to(const Shard& shard, SweepAttempt attempt, bool takes_images) {
 // A node waits while its image is taken. The checks must know that, or they would blame the target for an outage.
 generate::SweptScript with_slow_disks(generate::SweptScript swept) {
   const script::Inject slow{
-      .name = "images", .fault = nemesis::SlowDisk{{}, std::chrono::milliseconds(1)}, .nodes = swept.voters};
+      .fault = nemesis::SlowDisk{{}, std::chrono::milliseconds(1)}, .name = "images", .nodes = swept.voters};
   std::vector<script::Step>& steps = swept.script.steps;
   steps.insert(steps.begin() + static_cast<std::ptrdiff_t>(swept.first_step), {slow});
   return swept;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checker/raft/raft_check.h"
+#include "harness/record/directory/run_directory.h"
 #include "harness/record/logs/crash_signature.h"
 #include "harness/record/logs/log_alarms.h"
 #include "harness/record/logs/log_marks.h"
