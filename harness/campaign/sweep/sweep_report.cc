@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <set>
 
 #include "harness/report/table.h"
@@ -125,6 +126,7 @@ void SweepReport::count(const SweepAttempt& attempt, const SweepResult* result) 
   if (images && result != nullptr) {
     Images::Symptom& symptom = images->symptoms[attempt.symptom];
     symptom.is_confirmed |= has_failed;
+    symptom.has_passed_run |= has_passed;
     symptom.outcomes.push_back(
         fmt::format("{} [{}]", has_passed ? "the cluster recovered" : result->reason, attempt_words(*this, attempt)));
   }
@@ -142,9 +144,9 @@ void SweepReport::count(const SweepAttempt& attempt, const SweepResult* result) 
 ExitCode SweepReport::exit_code() const {
   if (!failures.empty()) return ExitCode::violated;
   if (!harness_failure.empty()) return ExitCode::harness_failure;
-  const bool has_tried =
-      images ? images->tried_points > 0 && singles.tried == singles.total && 2 * singles.inconclusive <= singles.tried
-             : singles.tried > 2 * singles.inconclusive;
+  const auto is_refuted = [](const auto& symptom) { return symptom.second.has_passed_run; };
+  const bool has_tried = images ? images->tried_points > 0 && std::ranges::all_of(images->symptoms, is_refuted)
+                                : singles.tried > 2 * singles.inconclusive;
   return gaps.empty() && has_tried ? ExitCode::valid : ExitCode::inconclusive;
 }
 

@@ -35,7 +35,7 @@ struct SweepReport {
   struct Images {
     struct Symptom {
       std::uint64_t candidates = 0;
-      bool is_confirmed = false;
+      bool is_confirmed = false, has_passed_run = false;
       std::vector<std::string> outcomes{};  // of the runs that did not confirm it
     };
     std::uint64_t scripts = 0, points = 0, new_points = 0, tried_points = 0, started = 0;

@@ -21,6 +21,7 @@ bool is_write_or_sync(const std::string& point) {
 void CrashImages::take(const nemesis::Node& node, const nemesis::Point& point, const nemesis::UndoLog& disk) {
   const generate::ClassifiedPoint classified = classes_.add(point.node, point.name);
   ++results_.points;
+  sample_status();
   if (classified.round > 1) return;
   ++results_.new_points;
   if (store_.bytes() > max_stored_bytes || (!large_node_.empty() && node != large_node_)) return;
@@ -33,8 +34,18 @@ void CrashImages::take(const nemesis::Node& node, const nemesis::Point& point, c
   }
 }
 
+// A node may report a term or a snapshot while it is still storing it, so only an older status binds it.
+void CrashImages::sample_status() {
+  using namespace std::chrono_literals;
+  const auto now = std::chrono::steady_clock::now();
+  if (recent_status_.empty() || recent_status_.back().first < now - status_interval)
+    recent_status_.emplace_back(now, cluster_.observer().latest(/*metrics=*/false));
+  for (; recent_status_.front().first < now - 1s; recent_status_.pop_front())
+    settled_status_ = std::move(recent_status_.front().second);
+}
+
 NodeImage CrashImages::reports_of(const nemesis::Node& node) const {
-  NodeImage image{.node = node, .reported = cluster_.observer().latest(/*metrics=*/false)[node]};
+  NodeImage image{.node = node, .reported = settled_status_.contains(node) ? settled_status_.at(node) : NodeView()};
   if (!target_.raft_events) return image;
   for (const std::filesystem::path& log : cluster_.outputs(node)) {
     if (log.stem() == target_.raft_events->log) image.event_bytes = file_size(log);

@@ -12,8 +12,10 @@
 #pragma once
 
 #include <chrono>
+#include <deque>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <vector>
 
 #include "harness/record/directory/images_file.h"
@@ -47,12 +49,15 @@ class CrashImages {
   };
 
   std::vector<Crash> crashes_at(const generate::ClassifiedPoint& point, NodeImage image, const nemesis::UndoLog& disk);
+  void sample_status();
   NodeImage reports_of(const nemesis::Node& node) const;
 
   NodeProcesses& cluster_;
   const Target& target_;
   const std::filesystem::path run_directory_;
   generate::PointClassifier classes_{nemesis::EventKind::file_operation};
+  std::deque<std::pair<std::chrono::steady_clock::time_point, std::map<std::string, NodeView>>> recent_status_;
+  std::map<std::string, NodeView> settled_status_;
   ImageStore store_;
   std::vector<CrashPoint> points_;
   nemesis::Node large_node_;  // the first whose files became large; from then on, only it gets images
