@@ -8,7 +8,8 @@
 #include <optional>
 #include <thread>
 
-#include "common.hpp"
+#include "encoding.hpp"
+#include "output.hpp"
 
 struct Request {
   std::string method, path, body;

@@ -9,7 +9,8 @@
 #include <map>
 #include <vector>
 
-#include "common.hpp"
+#include "encoding.hpp"
+#include "output.hpp"
 
 // Returns an empty string for a missing file.
 inline std::string read_file(const char* name) {

@@ -1,14 +1,10 @@
-// Encoding, Raft events and fatal errors.
+// Turns numbers, strings and the buffers of NuRaft into bytes, and back.
 #pragma once
 
-#include <unistd.h>
-
 #include <cstdint>
-#include <cstdio>
 #include <cstring>
 #include <libnuraft/nuraft.hxx>
 #include <mutex>
-#include <sstream>
 #include <string>
 #include <string_view>
 
@@ -16,23 +12,6 @@ using nuraft::buffer;
 using nuraft::cs_new;
 using nuraft::ptr;
 using Lock = std::lock_guard<std::recursive_mutex>;
-
-// Exits after a failed system call, because the state of the file is then unknown.
-inline void must(bool ok, const char* call) {
-  if (ok) return;
-  std::perror(call);
-  _exit(1);
-}
-
-// Prints a Raft event with one unbuffered write, so that events stay whole and in order. Takes names and values.
-template <typename... Fields>
-void emit(const char* kind, const Fields&... fields) {
-  std::ostringstream line;
-  line << R"({"raft":")" << kind << '"';
-  int position = 0;
-  ((line << (position++ % 2 == 0 ? ",\"" : "\":") << fields), ...);
-  dprintf(STDOUT_FILENO, "%s}\n", line.str().c_str());
-}
 
 // FNV-1a, cut to 48 bits so that every JSON parser reads it exactly.
 inline uint64_t hash_of(std::string_view bytes) {
