@@ -66,6 +66,7 @@ nav:
       - results/production-shapes.md
       - results/other-systems.md
       - results/mutation-score.md
+      - results/crash-images.md
       - results/diagnosis.md
       - results/shrinking.md
       - results/deterministic-mode.md
