@@ -254,6 +254,12 @@ class Images(Project):
         self.expect(0, "scenario", test, "--sweep", "--images", "--deterministic")
         self.expect(1, "scenario", test, "--sweep", "--aim=unlink", says="no write succeeded")
 
+    def test_a_resumed_sweep_tries_the_images_for_which_there_was_no_time(self):
+        self.build("rewrites-index", "checks-index")
+        sweep = "scenario", self.scenario(write(1), write(2), {"sleep": "60s"}), "--sweep", "--images", "--deterministic"
+        self.expect(2, *sweep, "--budget=60s", says="0 of \\d+ crash points")
+        self.expect(1, *sweep, "--resume", says="the index is incomplete")
+
     def test_a_campaign_reports_the_confirming_run_in_real_time(self):
         self.target(nodes=1)
         campaign = "campaign", self.save("night", {"plans": [{"scenario": "images", "aim": ["replication"]}],

@@ -47,7 +47,8 @@ SweepJournal::SweepJournal(const std::filesystem::path& file, bool resumes, Buil
     std::ifstream lines(other);
     for (std::string line; std::getline(lines, line);) {
       const auto result = try_from_json<SweepResult>(line);
-      if (result && !result->is(RunStatus::harness_failure)) keep(*result);
+      if (!result || result->is(RunStatus::harness_failure)) continue;
+      if (!result->images || !result->images->ran_out_of_time || result->is(RunStatus::failed)) keep(*result);
     }
   }
   std::set<std::string> has_evidence;

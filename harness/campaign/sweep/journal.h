@@ -35,9 +35,9 @@ struct SweepResult {
 
 class SweepJournal {
  public:
-  // With `resumes`, reads all journals beside the file, except for damaged lines and harness failures, whose runs are
-  // repeated. It ignores a journal whose runs used files that have changed since. If it does not read the file itself,
-  // it empties it. Throws std::runtime_error, also if another process is using the file.
+  // With `resumes`, reads all journals beside the file, except for damaged lines, harness failures and unfinished crash
+  // images, whose runs are repeated. It ignores a journal whose runs used files that have changed since. If it does not
+  // read the file itself, it empties it. Throws std::runtime_error, also if another process is using the file.
   SweepJournal(const std::filesystem::path& file, bool resumes, BuildIdentity build);
 
   const SweepResult* find(const std::string& key) const;  // nullptr: it has not run

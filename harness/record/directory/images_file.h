@@ -25,7 +25,9 @@ struct ImageResults {
   std::uint64_t started = 0;       // images
   std::vector<ImageCandidate> candidates{};
   std::vector<std::string> control_symptoms{};  // of nodes that were started alone after a clean stop
+  bool ran_out_of_time = false;
 };
-BOOST_DESCRIBE_STRUCT(ImageResults, (), (points, new_points, tried_points, started, candidates, control_symptoms))
+BOOST_DESCRIBE_STRUCT(ImageResults, (),
+                      (points, new_points, tried_points, started, candidates, control_symptoms, ran_out_of_time))
 
 }  // namespace ordeal::harness

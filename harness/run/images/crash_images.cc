@@ -97,6 +97,7 @@ ImageResults CrashImages::start_nodes(const std::function<bool()>& must_stop) {
     if (control->second.empty()) ++results_.tried_points;  // otherwise that symptom may hide any other
   }
   results_.started = started.size();
+  results_.ran_out_of_time = must_stop();
   return results_;
 }
 
