@@ -243,7 +243,7 @@ class Images(Project):
         self.images(0, [], r"(\d+) of \1 crash points were tried .* No image showed a symptom")
 
     def test_an_image_alone_fails_nothing(self):
-        self.images(0, ["checks-index", "repairs-index"], "not confirmed: .* the cluster recovered.* 0 confirmed", nodes=2)
+        self.images(0, ["checks-index", "repairs-index"], "not confirmed: .* cluster recovered.* 0 confirmed", nodes=2)
 
     def test_a_node_that_needs_its_peers_is_no_candidate(self):
         self.images(2, ["needs-peer"], "of no use .* No image showed a symptom", nodes=3)
@@ -256,7 +256,8 @@ class Images(Project):
 
     def test_a_resumed_sweep_tries_the_images_for_which_there_was_no_time(self):
         self.build("rewrites-index", "checks-index")
-        sweep = "scenario", self.scenario(write(1), write(2), {"sleep": "60s"}), "--sweep", "--images", "--deterministic"
+        test = self.scenario(write(1), write(2), {"sleep": "60s"})
+        sweep = "scenario", test, "--sweep", "--images", "--deterministic"
         self.expect(2, *sweep, "--budget=60s", says="0 of \\d+ crash points")
         self.expect(1, *sweep, "--resume", says="the index is incomplete")
 

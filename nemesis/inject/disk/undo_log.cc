@@ -303,11 +303,14 @@ bool UndoLog::lose_in_copy(const fs::path& copy, bool torn, std::uint64_t draw) 
     return entry.second.writes.empty() && entry.second.dropped.empty() && !entry.second.copy;
   };
   if (names_.size() == 0 && std::ranges::all_of(files_, is_synced)) return false;
-  UndoLog twin(copy, copy.native() + ".stash", journaled_);
+  const fs::path stash = copy.native() + ".stash";
+  UndoLog twin(copy, stash, journaled_);
   const os::Copies copies = twin.names_.copy_from(names_);
   for (const auto& [inode, file] : files_) {
-    if (!copies.contains(inode)) continue;
-    if (os::Descriptor descriptor = os::open_file(copies.at(inode), O_RDWR); descriptor.is_open())
+    if (file.is_outside && !copies.contains(inode)) continue;
+    // A file that is gone still takes its share of the random choices, so it gets a stand-in.
+    const fs::path path = copies.contains(inode) ? copies.at(inode) : stash / "removed";
+    if (os::Descriptor descriptor(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)); descriptor.is_open())
       twin.files_[inode] = {
           .descriptor = std::move(descriptor), .writes = file.writes, .dropped = file.dropped, .copy = file.copy};
   }
