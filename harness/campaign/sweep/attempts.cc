@@ -38,7 +38,7 @@ bool resembles_crash_at_sync(const generate::Disturbance& disturbance, const std
 // Within each round: the first turn of every group, then the second of every group, and so on. What has been
 // tried uses up the first turns of its group, or a sweep that sorts again would never get beyond the first turn.
 void interleave(std::vector<SweepAttempt>& attempts, const auto& group_of, const auto& size_of_turn) {
-  std::ranges::stable_partition(attempts, &SweepAttempt::was_tried);
+  std::stable_partition(attempts.begin(), attempts.end(), [](const SweepAttempt& one) { return one.was_tried; });
   std::map<std::pair<std::size_t, decltype(group_of(attempts.front()))>, std::size_t> sizes;
   std::multimap<std::pair<std::size_t, std::size_t>, SweepAttempt> sorted;
   for (SweepAttempt& attempt : attempts) {
