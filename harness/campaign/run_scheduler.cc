@@ -122,7 +122,8 @@ RunSpec RunScheduler::start(std::chrono::nanoseconds left, std::chrono::nanoseco
   queue_.pop_front();
   next.is_simulated = should_simulate(next);
   simulations_.running = std::ranges::count_if(running_, [](const auto& entry) { return entry.second.is_simulated; });
-  RunSpec spec = is_sweep(next.run) ? sweep_of(next.run).start(next.run.number, left) : spec_of(next);
+  // The crash images of a slow target could fill the budget, and leave no time to confirm what they have shown.
+  RunSpec spec = is_sweep(next.run) ? sweep_of(next.run).start(next.run.number, left / 3) : spec_of(next);
   if (next.is_simulated && !campaign_.deterministic)  // the batch multiplies this timeout
     spec.limits.timeout = std::min(spec.limits.timeout, left + std::chrono::seconds(30)) / slowest_simulation;
   return spec;
