@@ -325,15 +325,17 @@ class Exits(Findings):
         removal = {"membership": {"kinds": ["remove-leader"], "at": "1s", "duration": "2s"}}
         joins = f'case "$*" in *--join*) mkdir "$NODE/../crashed" && {{ {panic}; }};; esac; exec {RAFTD} "$@"'
         leaves = f'exec 3>&1; grep -q "was removed" < <({RAFTD} "$@" 2>&1 >&3); {panic}'
-        for script, declared, code in [(f'exec {RAFTD} "$@"', "other", 0), (joins, "out of range", 1),
-                                       (leaves, "other", 1), (leaves, "out of range", 0)]:
-            with self.subTest((script, declared)):
+        for script, removed, declared, code in [
+                (f'exec {RAFTD} "$@"', "runs", "other", 0), (joins, "runs", "out of range", 1),
+                (leaves, "exits", "other", 1), (leaves, "exits", "out of range", 0),
+                (leaves, "runs", "out of range", 0)]:
+            with self.subTest((script, removed, declared)):
                 server.write_text(f"#!/bin/bash\n{script}\n")
                 server.chmod(0o755)
                 self.save("target", {"extends": "raftd", "binary": "${here}/server", "calibration": "off",
                                      "environment": {"NODE": "${node-dir}"}, "log-alarms": ["panic:"],
                                      "exit-messages": [{"message": declared, "when": "removed"}],
-                                     "members": {"removed": "exits" if script == leaves else "runs"}})
+                                     "members": {"removed": removed}})
                 self.simulate(code, self.plan(5, removal, nodes=4), says="exits/panic-out-of-range" * code)
 
     def test_a_declared_exit_is_correct_only_with_its_message_and_under_its_condition(self):

@@ -59,10 +59,11 @@ void NodeProcesses::permit_exit(const nemesis::Node& name, std::string_view why)
 void NodeProcesses::expect_removal(const nemesis::Node& name, bool was_rejected) {
   Node& node = at(name);
   std::unique_lock lock(mutex_);
-  node.removing |= !was_rejected;
-  const bool is_removed = node.removing;
+  node.removals = std::max(0, node.removals + (was_rejected ? -1 : 1));
+  const bool is_removed = node.removals > 0;
   node.may_stay = !is_removed;
   lock.unlock();
+  if (!exits_when_removed()) return;
   if (is_removed) return permit_exit(name, being_removed);
   asio::co_spawn(monitor_->loop, end_permits_of_survivor(node), asio::detached);
 }
@@ -138,7 +139,7 @@ bool NodeProcesses::has_panicked(const Node& node, const os::ExitStatus& status)
 bool NodeProcesses::explain_exit(const Node& node, NodeExit& exit) const {
   std::unique_lock lock(mutex_);
   const std::optional<NodeLog::Position> survived = node.survived_disk_error;
-  const bool is_leaving = node.is_leaving;
+  const bool is_leaving = node.is_leaving || node.removals > 0;
   lock.unlock();
   if (!survived && target_.exit_messages.empty()) return false;
   const auto streams = node.log.lines_after(survived.value_or(NodeLog::Position()), SIZE_MAX);

@@ -69,7 +69,7 @@ void NodeProcesses::start_anew(const nemesis::Node& name, int number, const neme
     set_members(node.variables, target_, members);
     node.joined = true;
     node.joining = true;
-    node.removing = false;
+    node.removals = 0;
     node.spare = false;
   }
   observer_->set_probes(probes_of(name));

@@ -65,8 +65,9 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
   exit.status = os::describe_status(wait_status);
   {
     const std::lock_guard lock(mutex_);
-    exit.expected =
-        (node.exit_wanted || node.may_end() || node.joining || node.has_halted) && !os::is_crash(wait_status);
+    // Even a server that keeps running when it is removed may refuse to start afterwards.
+    const bool is_outside = node.joining || (node.started_as_removed && node.removals > 0);
+    exit.expected = (node.exit_wanted || node.may_end() || is_outside || node.has_halted) && !os::is_crash(wait_status);
     // Stopping is the right response to a failed write, and abort() is how C and C++ programs panic. There is no time
     // limit, because a crash handler or a core dump can take seconds.
     exit.expected |= WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGABRT && node.may_abort;

@@ -102,15 +102,32 @@ TEST(NodeEnds, AnAnnouncementDoesNotOutliveTheLifeItWasMadeFor) {
   EXPECT_FALSE(cluster.processes->exits().at(1).expected);
 }
 
-TEST(NodeEnds, AServerThatWasRemovedWhileItWasDownMayEndWhenItLearnsOfThat) {
-  FakeCluster cluster(loopback_nodes(1));
-  cluster.start();
-  cluster.kill_as_announced("n1");
-  cluster.processes->expect_removal("n1", /*was_rejected=*/false);
-  cluster.start_again("n1");
-  cluster.tell("n1", "/exit/2");
-  EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "exit status 2");
-  EXPECT_TRUE(cluster.processes->exits().at(1).expected);
+TEST(NodeEnds, ARemovedServerMayRefuseToStartButNotCrash) {
+  struct Case {
+    const char* name;
+    bool exits_when_removed, was_rejected, restarts;
+    const char* reported;
+    bool expected;
+  };
+  for (const Case& c : {Case{"exits, as declared", true, false, false, "/exit/2", true},
+                        Case{"learns of its removal later", true, false, true, "/exit/2", true},
+                        Case{"exits, but should run", false, false, false, "/exit/2", false},
+                        Case{"refuses to start", false, false, true, "/exit/2", true},
+                        Case{"crashes as it starts", false, false, true, "/abort", false},
+                        Case{"is still a member", false, true, true, "/exit/2", false}}) {
+    SCOPED_TRACE(c.name);
+    Target target = fake_target();
+    target.members.emplace().removed_ends = c.exits_when_removed;
+    FakeCluster cluster(loopback_nodes(1), target);
+    cluster.start();
+    if (c.restarts) cluster.kill_as_announced("n1");
+    cluster.processes->expect_removal("n1", /*was_rejected=*/false);
+    if (c.was_rejected) cluster.processes->expect_removal("n1", /*was_rejected=*/true);
+    if (c.restarts) cluster.start_again("n1");
+    cluster.tell("n1", c.reported);
+    ASSERT_TRUE(cluster.processes->await_exit("n1", long_enough));
+    EXPECT_EQ(cluster.processes->exits().back().expected, c.expected);
+  }
 }
 
 TEST(NodeEnds, AServerThatJoinsMayGiveUpUntilItIsReadyButNotCrash) {

@@ -69,7 +69,8 @@ struct NodeProcesses::Node {
   std::optional<NodeLog::Position> survived_disk_error{};  // the end of the output at that time
   bool may_end() const { return may_abort || is_damaged || is_leaving; }
   bool has_halted = false;                              // it was killed after one of its halt messages
-  bool removing = false;                                // its removal was asked for, and may have been done
+  int removals = 0;                                     // requests to remove it that may have been carried out
+  bool started_as_removed = false;                      // this life began after such a request
   std::map<std::string, std::string> expected_crashes;  // the role for each pattern; see expect_crash()
   NodeLog::Position before_crash{};                     // the output up to there has nothing to do with such a crash
   bool awaits_restart = false;                          // after such a crash

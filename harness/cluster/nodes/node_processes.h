@@ -156,9 +156,9 @@ class NodeProcesses : public nemesis::Cluster {
   // then expected, and what it writes from now on is no alarm (log_alarms.h). After a disk error, that ends once the
   // node has kept serving for some seconds, except for what mentions the error.
   virtual void permit_exit(const nemesis::Node& node, std::string_view why);
-  // The same in all its lives until start_anew(), because its removal from the members was asked for: a server that is
-  // down then learns of it only when it starts again. If the request `was_rejected`, the permit of that request ends
-  // once the node has kept serving.
+  // Call this before each request to remove the node, and again if that request `was_rejected`. Until start_anew(), the
+  // node may refuse to start. If the target's removed servers exit, it gets a permit in all its lives, because a server
+  // that is down learns of its removal only later. After a rejection, the permit ends once the node has kept serving.
   virtual void expect_removal(const nemesis::Node& node, bool was_rejected);
   // From now on, a log line that matches the pattern is no alarm, and a crash with it is expected. Such an exit has
   // that line as its `last_lines`. This outlasts a restart, which may come just before the failpoint is enabled.
@@ -197,6 +197,7 @@ class NodeProcesses : public nemesis::Cluster {
 
   Node& at(const nemesis::Node& name) const;
   std::vector<Unready> unready(std::chrono::nanoseconds within, const std::vector<nemesis::Node>& nodes);
+  bool exits_when_removed() const { return target_.members && target_.members->removed_ends; }
   void launch_one(Node& node);
   std::vector<ReadyProbe> ready_probes(const Node& node) const;
   void prepare_node(const Node& node, const Target& target, const NodeVariables& variables, bool first);

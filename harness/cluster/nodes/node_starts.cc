@@ -114,9 +114,10 @@ void NodeProcesses::launch_one(Node& node) {
     node.survived_disk_error.reset();
     node.has_halted = false;
     node.awaits_restart = false;
-    return node.removing;
+    node.started_as_removed = node.removals > 0;
+    return node.started_as_removed;
   }();
-  if (removing) permit_exit(node.name(), being_removed);
+  if (removing && exits_when_removed()) permit_exit(node.name(), being_removed);
   if (node.disk && node.disk->damaged()) permit_exit(node.name(), "one of its files was corrupted");
   try {
     watch(node, launch(program, description.sandbox, disk_socket.get()));

@@ -142,9 +142,9 @@ nemesis::Reply TargetControl::promote(const nemesis::Node& asked, const nemesis:
 nemesis::Reply TargetControl::remove(const nemesis::Node& asked, const nemesis::Member& member, Within within) {
   assert(target_.members);
   // The node may end before the answer arrives, or learn of its removal in a later life.
-  if (target_.members->removed_ends) nodes_.permit_exit(member.node, being_removed);
+  nodes_.expect_removal(member.node, /*was_rejected=*/false);
   nemesis::Reply reply = send(target_.members->remove, asked, member, within);
-  if (target_.members->removed_ends) nodes_.expect_removal(member.node, !reply.accepted && !reply.in_doubt);
+  if (!reply.accepted && !reply.in_doubt) nodes_.expect_removal(member.node, /*was_rejected=*/true);
   return reply;
 }
 
