@@ -16,7 +16,10 @@ CpuShares::CpuShares(const Campaign& campaign) {
 }
 
 std::optional<std::size_t> CpuShares::next(const std::function<bool(std::size_t)>& is_ready) const {
-  constexpr double unknown_cost = 3;  // seconds
+  double unknown_cost = 3;  // seconds
+  for (const auto& [plan, account] : accounts_) {
+    if (account.finished > 0) unknown_cost = std::max(unknown_cost, account.seconds / account.finished);
+  }
   std::optional<std::size_t> best;
   double least = 0;
   for (const auto& [plan, account] : accounts_) {

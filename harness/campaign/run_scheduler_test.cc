@@ -260,6 +260,19 @@ TEST_F(SharedCampaign, GivesASweepMoreOfALongerBudget) {
   }
 }
 
+TEST_F(SharedCampaign, DoesNotTakeRunsThatHaveNotEndedForCheapOnes) {
+  campaign_.plans = {{.share = 1}, {.share = 1}};
+  CpuShares shares(campaign_);
+  int unfinished = 0;
+  for (int turn = 0; turn < 6; ++turn) {
+    const std::size_t plan = shares.next([](std::size_t) { return true; }).value();
+    shares.take_turn(plan);
+    if (plan == 0) shares.finish(plan, 30s);
+    unfinished += plan == 1 ? 1 : 0;
+  }
+  EXPECT_EQ(unfinished, 3);
+}
+
 TEST_F(SharedCampaign, GivesTheTurnsOfASweepThatCannotRunToTheOthers) {
   campaign_.plans.push_back({.file = "sweep", .share = 100});
   EXPECT_EQ(execute(50).back().number, 50U);
