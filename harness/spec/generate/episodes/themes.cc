@@ -151,16 +151,17 @@ struct Theme : Case {
   ThemeSettings settings;
 };
 constexpr int with_transfer = Case::packets | Case::transfer;
+// The two themes with a weight of 1 detect less than half as many mutants per minute as the typical one.
 constexpr Theme themes[]{
-    {{"alternating majorities", Case::packets}, alternating_majorities, {.episodes = 1, .has_large_values = true}},
-    {{"voter restarts", with_transfer}, restart_voters, {}},
-    {{"delayed votes", with_transfer}, delayed_votes, {.disables_pre_vote = true}},
-    {{"competing candidates", Case::packets}, competing_candidates, {.nodes = 5}},
-    {{"alternating majorities of four nodes", Case::packets}, alternating_majorities, {.episodes = 1, .nodes = 4}},
-    {{"disruptive candidates", Case::packets}, disruptive_candidate, {.episodes = 2}},
-    {{"delayed messages to the leader", with_transfer}, lagging_leader, {.nodes = 3}},
-    {{"reordered messages", Case::packets}, reordered_messages, {.nodes = 3}},
-    {{"failed leadership transfers", with_transfer}, failed_transfer, {.episodes = 2, .nodes = 3}},
+    {{"alternating majorities", Case::packets, 2}, alternating_majorities, {.episodes = 1, .has_large_values = true}},
+    {{"voter restarts", with_transfer, 2}, restart_voters, {}},
+    {{"delayed votes", with_transfer, 1}, delayed_votes, {.disables_pre_vote = true}},
+    {{"competing candidates", Case::packets, 1}, competing_candidates, {.nodes = 5}},
+    {{"alternating majorities of four nodes", Case::packets, 2}, alternating_majorities, {.episodes = 1, .nodes = 4}},
+    {{"disruptive candidates", Case::packets, 2}, disruptive_candidate, {.episodes = 2}},
+    {{"delayed messages to the leader", with_transfer, 2}, lagging_leader, {.nodes = 3}},
+    {{"reordered messages", Case::packets, 2}, reordered_messages, {.nodes = 3}},
+    {{"failed leadership transfers", with_transfer, 2}, failed_transfer, {.episodes = 2, .nodes = 3}},
 };
 
 }  // namespace
