@@ -9,6 +9,7 @@
 #   ./test.sh examples [NAME...]  lints, builds and runs the example servers of Raft libraries
 #
 # With ORDEAL_REQUIRE_SANDBOX=1, a test fails instead of skipping if the sandbox or a kind of fault is unavailable.
+# ORDEAL_REQUIRE_LINTERS=1 does the same for a missing linter.
 set -euo pipefail
 cd "$(dirname "$0")"
 

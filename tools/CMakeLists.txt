@@ -25,7 +25,7 @@ script_test(RealBugs.AreToldFromOtherBugs real_bugs_test.py)
 script_test(TestSummary.CountsTestsAndExplainsSkips summarize_tests_test.sh)
 
 if(ORDEAL_LINT)
-  foreach(linter clang-format shellcheck flake8 mypy)
+  foreach(linter clang-format shellcheck flake8 mypy eslint)
     script_test(Lint.FindsNothing/${linter} lint.sh ${linter})
   endforeach()
   script_test(Lint.FindsNothing/clang-tidy lint.sh clang-tidy ${PROJECT_BINARY_DIR} PROPERTIES TIMEOUT 3600 COST 300)

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Runs one linter over the repository, including uncommitted files. Exits with 77 if the linter is not installed.
+# Runs one linter over the repository, including uncommitted files. If the linter is not installed, it exits with 77,
+# which skips the test. With ORDEAL_REQUIRE_LINTERS=1, as in CI, that is an error.
 #
-#   lint.sh clang-format | shellcheck | flake8 | mypy | actionlint
+#   lint.sh clang-format | shellcheck | flake8 | mypy | eslint | actionlint
 #   lint.sh clang-tidy BUILD            the files that differ from the baseline
 #   lint.sh clang-tidy-all BUILD [FILE...]
 set -euo pipefail
@@ -11,7 +12,10 @@ cd "$(dirname "$0")/.."
 tidy_baseline=f35e5cec
 
 require() {
-  command -v "$1" >/dev/null || { echo "skipped: $1 is not installed"; exit 77; }
+  command -v "$1" >/dev/null && return
+  [ "${ORDEAL_REQUIRE_LINTERS:-}" != 1 ] || { echo "error: $1 is not installed" >&2; exit 1; }
+  echo "skipped: $1 is not installed"
+  exit 77
 }
 
 files_matching() {  # REGEX
@@ -45,6 +49,9 @@ case $1 in
     files_matching '\.py$' | grep -vE '_test\.py$|(^|/)(tests|testdata)/' |
       run_on_files mypy --strict --scripts-are-modules --ignore-missing-imports --disable-error-code=import \
         --cache-dir=build/mypy ;;
+  eslint)
+    export NODE_PATH=/usr/share/nodejs  # Debian's modules, for a Node.js that comes from elsewhere
+    files_matching '\.js$' | run_on_files eslint --no-eslintrc --config tools/eslint.json --format unix ;;
   actionlint) files_matching '^\.github/workflows/' | run_on_files actionlint ;;
   clang-tidy)
     require clang-tidy-19

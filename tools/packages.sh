@@ -15,7 +15,7 @@ packaging_packages=(dpkg-dev file patchelf)
 test_packages=(libgtest-dev libgmock-dev gdb strace git patch curl mkdocs protobuf-compiler
   python3-h2 python3-protobuf python3-grpcio python3-jsonschema python3-yaml)
 # Debian 12 and 13 both have LLVM 19, so the linters give the same result on both.
-lint_packages=(clang-format-19 clang-tidy-19 clang-19 libclang-19-dev llvm-19-dev shellcheck flake8 mypy)
+lint_packages=(clang-format-19 clang-tidy-19 clang-19 libclang-19-dev llvm-19-dev shellcheck flake8 mypy eslint)
 clang_packages=(clang-14 libclang-rt-14-dev llvm-14)
 full_packages=("${install_packages[@]}" "${packaging_packages[@]}" default-jdk-headless maven iproute2 uidmap
   skopeo umoci python3-bson)

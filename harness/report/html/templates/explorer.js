@@ -6,7 +6,9 @@
   // The canvas stays in view and shows a part of the lanes, since browsers limit its height.
   const scroller = box.querySelector(".lanes"), lane = 24, top = 22, left = 110, tallest = 420;
   // ordeal serve shows a campaign as its directory, even before campaign.html exists.
-  if (location.pathname.startsWith("/store/")) if (location.protocol !== "file:") document.getElementById("campaign")?.setAttribute("href", "../");
+  if (location.pathname.startsWith("/store/")) if (location.protocol !== "file:") {
+    for (const link of document.querySelectorAll("#campaign")) link.setAttribute("href", "../");
+  }
   let called = 0, event = 0;
   const all = data.operations.map(row => {
     const [after, took, events, more, process, node, key, kind, outcome, asked, answer, impossible] = row;

@@ -11,7 +11,8 @@
       marker.textContent = "▶ " + time + " s";
       document.querySelector(".merged").insertBefore(marker, lines.find(line => timeOf(line) > Number(time)) || null);
     }
-    (time ? marker : document.getElementById(place))?.scrollIntoView({block: "center"});
+    const shown = time ? marker : document.getElementById(place);
+    if (shown) shown.scrollIntoView({block: "center"});
   };
   for (const box of document.querySelectorAll("input")) box.onchange = () => {
     for (const line of lines) if (line.id.startsWith(box.value + ":")) line.hidden = !box.checked;
