@@ -1,4 +1,4 @@
-// `ordeal plan check PLAN`: checks a plan, and shows it with all its defaults. It starts nothing.
+// `ordeal plan check PLAN`: checks a plan or a scenario, and shows it with all its defaults. It starts nothing.
 
 #include <fmt/format.h>
 
@@ -15,10 +15,13 @@
 #include "harness/run/before_start.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/plan/plan.h"
+#include "harness/spec/schema/config_error.h"
 #include "os/log.h"
 
 namespace ordeal::harness {
 namespace {
+
+constexpr std::string_view of_target = "target=";  // the override that --target adds; a scenario has no such key
 
 struct PlanFlags {
   std::string plan;
@@ -29,25 +32,54 @@ struct PlanFlags {
 
 CommandArguments run_command(const PlanFlags& flags) {
   CommandArguments arguments{"run", flags.plan};
-  for (const std::string& setting : flags.overrides) arguments.push_back("--set=" + setting);
+  for (const std::string& setting : flags.overrides)
+    arguments.push_back((setting.starts_with(of_target) ? "--" : "--set=") + setting);
   if (flags.seed) arguments.push_back(fmt::format("--seed={}", *flags.seed));
   if (!flags.binary.empty()) arguments.push_back("--binary=" + flags.binary);
   return arguments;
 }
 
-int check_plans(const PlanFlags& flags) {
+Test load_scenario(const std::string& name, const PlanFlags& flags) {
+  TestRequest request{.format = TestFormat::scenario, .name = name, .binary = flags.binary, .seed = flags.seed};
+  for (const std::string& setting : flags.overrides) {
+    if (setting.starts_with(of_target))
+      request.target = setting.substr(of_target.size());
+    else
+      request.overrides.push_back(setting);
+  }
+  Test test = TestImporter().load(request);
+  if (!test.unsupported.empty()) throw ConfigError(fmt::format("the target cannot run {}: {}", name, test.unsupported));
+  return test;
+}
+
+struct CheckedTest {
+  std::string name;
+  Test test;
+  std::string yaml;
+};
+
+CheckedTest load_test(const PlanFlags& flags) {
+  if (const std::optional<std::string> scenario = scenario_named(flags.plan)) {
+    const Test test = load_scenario(*scenario, flags);
+    return {*scenario, test, to_yaml(test.script)};
+  }
   const std::filesystem::path file = find_plan(flags.plan, config_directory());
   // Choices that are drawn differ from seed to seed. So without a seed they are tried, but not shown.
   const Plan plan = load_plan(file, flags.overrides);
   const std::optional<std::uint64_t> seed = flags.seed ? flags.seed : plan.seed;
   const Test test = TestImporter().load(
       {.name = file, .binary = flags.binary, .seed = seed.value_or(1), .overrides = flags.overrides});
+  return {as_typed(file), test, to_yaml(seed ? test.settings() : plan)};
+}
+
+int check_plans(const PlanFlags& flags) {
+  const auto [name, test, yaml] = load_test(flags);
   setup_for(test.script, test.target.target, test.build);  // rejects a missing image or upgrade
   require_venue(test.script, test.target.target, std::nullopt);
-  fmt::print("{}", to_yaml(seed ? test.settings() : plan));
+  fmt::print("{}", yaml);
   std::fflush(stdout);
   os::log_info(
-      "{} is valid, and {}; target binary: {}", as_typed(file),
+      "{} is valid, and {}; target binary: {}", name,
       test.settings().hosts.empty() ? "this machine can run it" : "its hosts will be checked when a run starts",
       test.build.string());
   os::log_info("next: {}", ordeal_command(run_command(flags)));  // the standard output is the plan
@@ -58,8 +90,8 @@ int check_plans(const PlanFlags& flags) {
 
 Action declare_plan(CLI::App& app) {
   auto flags = std::make_shared<PlanFlags>();
-  CLI::App* command = app.add_subcommand("check", "Validate a plan and print it with all defaults filled in");
-  command->add_option("PLAN", flags->plan, "Plan file, or the name of a shipped plan")->required();
+  CLI::App* command = app.add_subcommand("check", "Validate a plan or a scenario, and print it in full");
+  command->add_option("PLAN", flags->plan, "Plan or scenario file, or the name of a shipped one")->required();
   add_set(*command, flags->overrides);
   add_target(*command, flags->overrides);
   command->add_option("--seed", flags->seed, "Also print the random choices that `faults: swarm` makes for this seed")

@@ -171,6 +171,26 @@ TEST_F(OrdealRunsOnClusters, SpellAPlanOutWithoutARun) {
   EXPECT_EQ(ordeal({"plan", "check", "full.yaml"}).out, jepsen.out);
 }
 
+TEST_F(OrdealRunsOnClusters, CheckAScenarioWithoutARun) {
+  write_all(folder_ / "mine.yaml", "{name: mine, description: An election, steps: [{await: {leader: L}}]}");
+  write_all(folder_ / "wrong.yaml", "{name: wrong, description: A typo, steps: [{awiat: {leader: L}}]}");
+  write_all(folder_ / "no-leader.yaml", "{extends: raftd, leader: ~, transfer: ~, members: ~}");
+  struct Case {
+    Words arguments;
+    int exit_code;
+    const char* says;
+  };
+  for (const auto& [arguments, exit_code, says] :
+       {Case{{"mine.yaml", "--set", "nodes=5"}, 0, "nodes: 5"}, Case{{"split-brain"}, 0, "steps:"},
+        Case{{"storm", "--seed", "1", "--target", "raftd"}, 0, "run storm --target=raftd --seed=1"},
+        Case{{"wrong.yaml"}, 254, "awiat"}, Case{{"mine.yaml", "--target", "./no-leader.yaml"}, 254, "cannot run"}}) {
+    const Finished checked = ordeal(with({"plan", "check"}, arguments));
+    EXPECT_EQ(checked.exit_code, exit_code) << checked.err;
+    EXPECT_TRUE(contains(checked.out + checked.err, says)) << checked.out << checked.err;
+  }
+  EXPECT_FALSE(fs::exists(folder_ / "store"));
+}
+
 TEST_F(OrdealRunsSimulated, RunAScenarioByItsFileItsNameOrItsGenerator) {
   write_all(folder_ / "mine",
             "{name: mine, description: A write, steps: [{await: {leader: L}}, {invoke: {at: L, write: 1}}]}");
