@@ -36,6 +36,7 @@ nav:
       - guides/troubleshooting.md
   - Concepts:
       - concepts/how-a-run-works.md
+      - concepts/search.md
       - concepts/verdicts.md
       - concepts/consistency-models.md
       - concepts/glossary.md
@@ -63,7 +64,6 @@ nav:
       - results/bugs-found.md
       - results/published-bugs.md
       - results/raft-libraries.md
-      - results/production-shapes.md
       - results/other-systems.md
       - results/mutation-score.md
       - results/crash-images.md
@@ -71,7 +71,6 @@ nav:
       - results/shrinking.md
       - results/deterministic-mode.md
       - results/checker-benchmarks.md
-      - results/campaign-costs.md
   - Internals:
       - internals/architecture.md
       - internals/extending.md
