@@ -36,6 +36,6 @@ command -v go >/dev/null || conda_packages+=(go-nocgo)  # the Go of Debian 12 is
 
 fedora_packages=(gcc-c++ cmake ninja-build python3 boost-devel zlib-devel libzstd-devel sqlite-devel yaml-cpp-devel
   mustache-devel libarchive-devel
-  re2-devel spdlog-devel fmt-devel cli11-devel openssl-devel libmnl-devel iptables-nft help2man)
+  re2-devel spdlog-devel fmt-devel cli11-devel openssl-devel libmnl-devel zydis-devel iptables-nft help2man)
 arch_packages=(gcc cmake ninja python boost zlib zstd sqlite yaml-cpp re2 spdlog fmt cli11 openssl libmnl
-  libarchive iptables help2man)
+  libarchive zydis iptables help2man)
