@@ -239,6 +239,12 @@ class Images(Project):
     def test_a_run_confirms_that_a_node_cannot_start_after_a_crash(self):
         self.images(1, ["checks-index"], r"the index is incomplete.* [1-9]\d* confirmed by a run, 0 not")
 
+    def test_a_node_that_sleeps_or_hangs_before_it_listens_has_not_recovered(self):
+        for trait, says in ("sleeps-on-index", "the index is incomplete"), ("hangs-on-index", "no probe write"):
+            self.build("rewrites-index", "checks-index", trait)
+            self.expect(1, "scenario", self.scenario(write(1), write(2), nodes=1), "--sweep", "--images",
+                        "--deterministic", says=says + ".* 1 confirmed by a run")
+
     def test_a_node_that_tolerates_the_same_files_passes(self):
         self.images(0, [], r"(\d+) of \1 crash points were tried .* No image showed a symptom")
 

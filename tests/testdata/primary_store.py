@@ -91,6 +91,10 @@ class Node:
 
     def check_index(self):
         is_damaged = "checks-index" in TRAITS and os.path.exists("index") and open("index").read() != "complete"
+        if is_damaged and "hangs-on-index" in TRAITS:
+            time.sleep(1e6)
+        if is_damaged and "sleeps-on-index" in TRAITS:
+            time.sleep(1.5)
         if is_damaged and not ("repairs-index" in TRAITS and self.reaches_peer()):
             panic("the index is incomplete")
         if "needs-peer" in TRAITS and self.name == "n1" and self.has_restarted and not self.reaches_peer():

@@ -30,7 +30,8 @@ std::string frequency_words(const SweepReport::Failure& failure) {
 
 ReportTable activity_table(const SweepReport& report) {
   ReportTable table{.columns = {{"activity"}}};
-  for (const char* name : {"points", "folded", "attempts", "tried", "failed", "inconclusive"})
+  const char *due = report.images ? "confirmations" : "attempts", *done = report.images ? "run" : "tried";
+  for (const char* name : {"points", "folded", due, done, "failed", "inconclusive"})
     table.columns.push_back({name, "number"});
   for (const auto& [name, points, folded, all, by_kind] : report.activities) {
     table.add({for_terminal(name), grouped(points), grouped(folded), grouped(all.total), grouped(all.tried),
@@ -66,15 +67,17 @@ std::string images_headline(const SweepReport& report) {
   std::uint64_t candidates = 0, confirmed = 0;
   for (const auto& [name, symptom] : images.symptoms) {
     candidates += symptom.candidates;
-    confirmed += symptom.is_confirmed ? symptom.candidates : 0;
+    confirmed += symptom.is_confirmed ? 1 : 0;
   }
-  return fmt::format("{} of {} were tried with {}, in {} of {}. {} repeated one of them. {}",
-                     grouped(images.tried_points), counted(images.new_points, "crash point"),
-                     counted(images.started, "image"), images.scripts, counted(report.activities.size(), "scenario"),
-                     counted(images.points - images.new_points, "further file operation"),
-                     candidates == 0 ? "No image showed a symptom."
-                                     : fmt::format("{} showed a symptom: {} confirmed by a run, {} not.",
-                                                   counted(candidates, "image"), confirmed, candidates - confirmed));
+  return fmt::format(
+      "{} of {} were tried with {}, in {} of {}. {} repeated one of them. {}", grouped(images.tried_points),
+      counted(images.new_points, "crash point"), counted(images.started, "image"), images.scripts,
+      counted(report.activities.size(), "scenario"),
+      counted(images.points - images.new_points, "further file operation"),
+      candidates == 0
+          ? "No image showed a symptom."
+          : fmt::format("{} showed {}: {} confirmed by a run, {} not.", counted(candidates, "image"),
+                        counted(images.symptoms.size(), "symptom"), confirmed, images.symptoms.size() - confirmed));
 }
 
 // What the sweep does not know, as sentences.
@@ -83,10 +86,13 @@ std::vector<std::string> open_questions(const SweepReport& report, std::size_t m
   for (const std::string& gap : report.gaps) {
     if (all.size() < max_gaps) all.push_back("not swept: " + gap);
   }
+  if (report.gaps.size() > max_gaps) all.push_back(fmt::format("not swept: {} more", report.gaps.size() - max_gaps));
   if (!report.harness_failure.empty()) all.push_back("harness failure: " + report.harness_failure);
   if (!report.images) return all;
   for (const std::string& symptom : report.images->control_symptoms)
     all.push_back("images are of no use on a node that, started alone after a clean stop, " + symptom);
+  if (report.images->tried_points < report.images->new_points && report.images->control_symptoms.empty())
+    all.emplace_back("a crash point is not tried if its node was removed later, or if time or memory ran out");
   for (const auto& [name, symptom] : report.images->symptoms) {
     if (symptom.is_confirmed) continue;
     all.push_back(fmt::format(

@@ -14,7 +14,7 @@ inline constexpr const char* images_file = "images.json";
 // An image on which its node did not start properly.
 struct ImageCandidate {
   std::string disturbance{};  // to_string() of the one that leaves these files
-  std::string symptom{};      // the same for the same problem, such as "exits: panic-index-out-of-range"
+  std::string symptom{};      // the same for the same problem, such as "ends with signal 6: assertion-failed"
 };
 BOOST_DESCRIBE_STRUCT(ImageCandidate, (), (disturbance, symptom))
 

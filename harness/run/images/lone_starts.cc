@@ -77,35 +77,43 @@ std::string LoneStarts::start(const NodeImage& image) {
     write_file(directory / log, os::open_file(directory / set_aside / log).read_at(0, image.event_bytes));
   }
   cluster_.start_alone(image.node);
-  await_idle(image.node);
-  std::string symptom = observe(image);
+  const auto [known, is_first] = abilities_.try_emplace(image.node);
+  Abilities& usual = known->second;
+  const bool listens = await_recovery(image.node, usual.listens);
+  NodeView status;
+  if (usual.gives_status)
+    status = cluster_.observer().query({image.node}, /*status=*/true, /*metrics=*/false).at(image.node);
+  if (is_first) usual = {listens, reported_index(status, "term").has_value()};
+  std::string symptom = observe(image, status);
+  if (symptom.empty() && usual.listens && !listens) symptom = "does not open the port of its readiness probe";
   cluster_.stop_all(0ms);
   remove_new_files(image.node);
   return symptom;
 }
 
 // A node has recovered its files when it waits for its peers. That takes 50 ms or 5 s, by its language and the load of
-// the machine. In a simulation, the CPU time is hidden, and waiting is free.
-void LoneStarts::await_idle(const nemesis::Node& node) {
-  const std::chrono::milliseconds interval = simulator::guest::is_active ? 500ms : 50ms;
+// the machine. One that is idle but does not listen yet may be sleeping or hanging, so it gets more time. In a
+// simulation, the CPU time is hidden, and waiting is free.
+bool LoneStarts::await_recovery(const nemesis::Node& node, bool should_listen) {
+  const std::chrono::milliseconds interval = simulator::guest::is_active ? 500ms : 50ms, longest_sleep = 3s;
   const auto deadline = std::chrono::steady_clock::now() + target_.ready_within;
+  const auto listens = [&] { return !ask_and_wait(cluster_.question(node, target_.ready.question), 10ms).refused; };
   std::chrono::nanoseconds busy{0};
-  for (int idle_intervals = 0; idle_intervals < 2 && std::chrono::steady_clock::now() < deadline;) {
-    if (cluster_.await_exit(node, interval)) return;
+  for (int idle_intervals = 0;
+       idle_intervals * interval < longest_sleep && std::chrono::steady_clock::now() < deadline;) {
+    if (cluster_.await_exit(node, interval)) return false;
     const std::chrono::nanoseconds before = std::exchange(busy, {});
     for (const pid_t process : cluster_.processes(node)) busy += os::runnable_time(process);
     idle_intervals = abs(busy - before) < interval / 4 ? idle_intervals + 1 : 0;
+    if (idle_intervals >= 2 && (!should_listen || listens())) return should_listen;
   }
+  return listens();
 }
 
-std::string LoneStarts::observe(const NodeImage& image) {
+std::string LoneStarts::observe(const NodeImage& image, const NodeView& status) {
   const nemesis::Node& node = image.node;
-  NodeView status;
-  if (const auto [known, is_first] = gives_status_.try_emplace(node); is_first || known->second) {
-    status = cluster_.observer().query({node}, /*status=*/true, /*metrics=*/false).at(node);
-    if (is_first) known->second = reported_index(status, "term").has_value();
-  }
-  if (cluster_.end_of(node)) return "exits: " + crash_signature(cluster_.exits().back());
+  if (const auto end = cluster_.end_of(node))
+    return fmt::format("ends with {}: {}", *end, crash_signature(cluster_.exits().back()));
   cluster_.outputs(node);  // completes the logs
   std::vector<std::string> alarms = target_.log_alarms;
   alarms.insert(alarms.end(), target_.halt_messages.begin(), target_.halt_messages.end());

@@ -33,12 +33,16 @@ class LoneStarts {
   LoneStarts(const LoneStarts&) = delete;
   LoneStarts& operator=(const LoneStarts&) = delete;
 
-  // Returns the symptom; empty: the node came up. A node that gives no status at its first start is not asked again.
+  // Returns the symptom; empty: the node came up. A node's first start shows what to expect of its later ones.
   std::string start(const NodeImage& image);
 
  private:
-  void await_idle(const nemesis::Node& node);
-  std::string observe(const NodeImage& image);
+  struct Abilities {  // of a node without its peers
+    bool listens = true, gives_status = true;
+  };
+
+  bool await_recovery(const nemesis::Node& node, bool should_listen);  // returns whether it then listens
+  std::string observe(const NodeImage& image, const NodeView& status);
   void remove_new_files(const nemesis::Node& node) const;
   std::filesystem::path directory_of(const nemesis::Node& node) const { return run_directory_ / "nodes" / node; }
 
@@ -46,7 +50,7 @@ class LoneStarts {
   const Target& target_;
   const std::filesystem::path run_directory_;
   std::set<std::filesystem::path> untouched_;  // in the nodes' directories
-  std::map<nemesis::Node, bool> gives_status_;
+  std::map<nemesis::Node, Abilities> abilities_;
 };
 
 }  // namespace ordeal::harness
