@@ -338,6 +338,23 @@ class Exits(Findings):
                                      "members": {"removed": removed}})
                 self.simulate(code, self.plan(5, removal, nodes=4), says="exits/panic-out-of-range" * code)
 
+    def test_a_server_may_refuse_to_start_only_if_it_was_removed(self):
+        server = self.root / "server"
+        server.write_text(f'#!/bin/sh\nmkdir "$NODE/ran" || ! mkdir "$NODE/refused" || exit 1\nexec {RAFTD} "$@"\n')
+        server.chmod(0o755)
+        self.save("target", {"extends": "raftd", "binary": "${here}/server", "calibration": "off",
+                             "environment": {"NODE": "${node-dir}"}, "members": {"removed": "runs"}})
+        lost = [{"cut": {"as": "c", "between": "L", "and": ["F", "G"]}},
+                {"member": {"remove": "F", "at": "L", "expect": "no-response", "within": "200ms"}},
+                {"await": {"leader": "N", "not": ["L"]}}, {"heal": "c"}]
+        for steps, code, says in [([{"member": {"remove": "F", "at": "L"}}], 0, ""), ([], 1, "exited unexpectedly"),
+                                  (lost, 2, "may refuse to start")]:
+            with self.subTest(code):
+                test = self.save("restart", {"name": "restart", "description": "A restart", "nodes": 3, "steps": [
+                    {"await": {"leader": "L", "followers": ["F", "G"]}}, {"invoke": {"at": "L", "write": 1}}, *steps,
+                    {"kill": "F"}, {"start": "F"}, {"sleep": "1s"}]})
+                self.simulate(code, test, says=says)
+
     def test_a_declared_exit_is_correct_only_with_its_message_and_under_its_condition(self):
         isolation = self.scenario(write(1), {"sleep": "1s"}, {"cut": {"as": "c", "between": "n2", "and": ["n1", "n3"]}},
                                   {"sleep": "4s"}, {"heal": "c"}, READ, nodes=3)

@@ -54,6 +54,14 @@ std::vector<Excuse> excuses_of(const Plan& plan, const Target& target, const Run
     for (const std::string& message : target.refusals) excuse.messages.push_back(redacted(message));
     if (!excuse.messages.empty()) excuses.push_back(excuse);
   }
+  for (const NodeExit& exit : stages.exits) {
+    if (!exit.may_be_removed) continue;
+    excuses.push_back(
+        {.reason = "a request to remove that node had no response, and a removed server may refuse to start",
+         .interval = {exit.time, exit.time},
+         .checks = {exits},
+         .nodes = {exit.node}});
+  }
   if (const auto& loss = stages.loss_permitted) {
     excuses.push_back(excuse_of_everything(loss->majority ? "files were corrupted on a majority of nodes"
                                                           : "a node's data directory was wiped, including its votes",

@@ -176,8 +176,8 @@ void HostedNodes::permit_exit(const nemesis::Node& node, std::string_view why) {
   ask(node, {{"do", "permit-exit"}, {"why", std::string(why)}}).get();
 }
 
-void HostedNodes::expect_removal(const nemesis::Node& node, bool was_rejected) {
-  ask(node, {{"do", "expect-removal"}, {"rejected", was_rejected ? 1 : 0}}).get();
+void HostedNodes::expect_removal(const nemesis::Node& node, Removal stage) {
+  ask(node, {{"do", "expect-removal"}, {"stage", static_cast<int>(stage)}}).get();
 }
 
 nemesis::Nodes HostedNodes::running() const {
@@ -288,7 +288,8 @@ void HostedNodes::hear(const nemesis::Node& node, const Frame& event) {
                    .expected = event.number("expected") > 0,
                    .status = event.text("status"),
                    .last_lines = event.strings("last_lines"),
-                   .declared_message = event.text("declared")});
+                   .declared_message = event.text("declared"),
+                   .may_be_removed = event.number("may_be_removed") > 0});
 }
 
 // Appends a part of a file; the parts arrive in their order.

@@ -41,7 +41,7 @@ class HostedNodes final : public NodeProcesses {
                   const nemesis::Node& first) override;
   void retire(const nemesis::Node& node) override;
   void permit_exit(const nemesis::Node& node, std::string_view why) override;
-  void expect_removal(const nemesis::Node& node, bool was_rejected) override;
+  void expect_removal(const nemesis::Node& node, Removal stage) override;
   nemesis::Nodes running() const override;
   void watch_syncs(const nemesis::Node& node, std::uint64_t id, const nemesis::Event& event,
                    std::function<void()> seen) override;

@@ -56,15 +56,19 @@ void NodeProcesses::permit_exit(const nemesis::Node& name, std::string_view why)
     asio::co_spawn(monitor_->loop, kill_when_halted(node), asio::detached);
 }
 
-void NodeProcesses::expect_removal(const nemesis::Node& name, bool was_rejected) {
+void NodeProcesses::expect_removal(const nemesis::Node& name, Removal stage) {
   Node& node = at(name);
   std::unique_lock lock(mutex_);
-  node.removals = std::max(0, node.removals + (was_rejected ? -1 : 1));
-  const bool is_removed = node.removals > 0;
-  node.may_stay = !is_removed;
+  if (stage == Removal::accepted) {
+    node.is_removed = true;
+    return;
+  }
+  node.removals = std::max(0, node.removals + (stage == Removal::rejected ? -1 : 1));
+  const bool may_be_removed = node.removals > 0;
+  node.may_stay = !may_be_removed;
   lock.unlock();
   if (!exits_when_removed()) return;
-  if (is_removed) return permit_exit(name, being_removed);
+  if (may_be_removed) return permit_exit(name, being_removed);
   asio::co_spawn(monitor_->loop, end_permits_of_survivor(node), asio::detached);
 }
 

@@ -70,6 +70,7 @@ void NodeProcesses::start_anew(const nemesis::Node& name, int number, const neme
     node.joined = true;
     node.joining = true;
     node.removals = 0;
+    node.is_removed = false;
     node.spare = false;
   }
   observer_->set_probes(probes_of(name));

@@ -63,10 +63,12 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
   exit.node = node.name();
   exit.time = clock_();
   exit.status = os::describe_status(wait_status);
+  bool may_be_removed = false;
   {
     const std::lock_guard lock(mutex_);
     // Even a server that keeps running when it is removed may refuse to start afterwards.
-    const bool is_outside = node.joining || (node.started_as_removed && node.removals > 0);
+    may_be_removed = node.started_as_removed && node.removals > 0;
+    const bool is_outside = node.joining || (may_be_removed && node.is_removed);
     exit.expected = (node.exit_wanted || node.may_end() || is_outside || node.has_halted) && !os::is_crash(wait_status);
     // Stopping is the right response to a failed write, and abort() is how C and C++ programs panic. There is no time
     // limit, because a crash handler or a core dump can take seconds.
@@ -81,6 +83,8 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
     exit.expected = node.awaits_restart = true;
   }
   const bool is_explained = !exit.expected && may_be_intended && explain_exit(node, exit);
+  exit.may_be_removed =
+      may_be_removed && !exit.expected && !os::is_crash(wait_status) && !has_panicked(node, exit.status);
   if (!exit.expected || !exit.declared_message.empty()) exit.last_lines = node.log.last_lines();
   node.log.mark(fmt::format("{} (pid {}) ended at {:.3f} s: {}{}", node.name(), pid, in_seconds(exit.time), exit.status,
                             is_explained    ? explained_mark

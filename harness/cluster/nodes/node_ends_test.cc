@@ -103,30 +103,36 @@ TEST(NodeEnds, AnAnnouncementDoesNotOutliveTheLifeItWasMadeFor) {
 }
 
 TEST(NodeEnds, ARemovedServerMayRefuseToStartButNotCrash) {
+  using enum NodeProcesses::Removal;
   struct Case {
     const char* name;
-    bool exits_when_removed, was_rejected, restarts;
+    bool exits_when_removed;
+    std::optional<NodeProcesses::Removal> response;
+    bool restarts;
     const char* reported;
-    bool expected;
+    bool expected, may_be_removed = false;
   };
-  for (const Case& c : {Case{"exits, as declared", true, false, false, "/exit/2", true},
-                        Case{"learns of its removal later", true, false, true, "/exit/2", true},
-                        Case{"exits, but should run", false, false, false, "/exit/2", false},
-                        Case{"refuses to start", false, false, true, "/exit/2", true},
-                        Case{"crashes as it starts", false, false, true, "/abort", false},
-                        Case{"is still a member", false, true, true, "/exit/2", false}}) {
+  for (const Case& c : {Case{"exits, as declared", true, accepted, false, "/exit/2", true},
+                        Case{"learns of its removal later", true, std::nullopt, true, "/exit/2", true},
+                        Case{"exits, but should run", false, accepted, false, "/exit/2", false},
+                        Case{"refuses to start", false, accepted, true, "/exit/2", true},
+                        Case{"crashes as it starts", false, accepted, true, "/abort", false},
+                        Case{"may be a member", false, std::nullopt, true, "/exit/2", false, true},
+                        Case{"may be a member, and crashes", false, std::nullopt, true, "/abort", false},
+                        Case{"is still a member", false, rejected, true, "/exit/2", false}}) {
     SCOPED_TRACE(c.name);
     Target target = fake_target();
     target.members.emplace().removed_ends = c.exits_when_removed;
     FakeCluster cluster(loopback_nodes(1), target);
     cluster.start();
     if (c.restarts) cluster.kill_as_announced("n1");
-    cluster.processes->expect_removal("n1", /*was_rejected=*/false);
-    if (c.was_rejected) cluster.processes->expect_removal("n1", /*was_rejected=*/true);
+    cluster.processes->expect_removal("n1", requested);
+    if (c.response) cluster.processes->expect_removal("n1", *c.response);
     if (c.restarts) cluster.start_again("n1");
     cluster.tell("n1", c.reported);
     ASSERT_TRUE(cluster.processes->await_exit("n1", long_enough));
     EXPECT_EQ(cluster.processes->exits().back().expected, c.expected);
+    EXPECT_EQ(cluster.processes->exits().back().may_be_removed, c.may_be_removed);
   }
 }
 

@@ -70,6 +70,7 @@ struct NodeProcesses::Node {
   bool may_end() const { return may_abort || is_damaged || is_leaving; }
   bool has_halted = false;                              // it was killed after one of its halt messages
   int removals = 0;                                     // requests to remove it that may have been carried out
+  bool is_removed = false;                              // the target has accepted one
   bool started_as_removed = false;                      // this life began after such a request
   std::map<std::string, std::string> expected_crashes;  // the role for each pattern; see expect_crash()
   NodeLog::Position before_crash{};                     // the output up to there has nothing to do with such a crash

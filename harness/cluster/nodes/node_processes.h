@@ -156,10 +156,11 @@ class NodeProcesses : public nemesis::Cluster {
   // then expected, and what it writes from now on is no alarm (log_alarms.h). After a disk error, that ends once the
   // node has kept serving for some seconds, except for what mentions the error.
   virtual void permit_exit(const nemesis::Node& node, std::string_view why);
-  // Call this before each request to remove the node, and again if that request `was_rejected`. Until start_anew(), the
+  // Call this before each request to remove the node, and after its response, if there is one. Until start_anew(), the
   // node may refuse to start. If the target's removed servers exit, it gets a permit in all its lives, because a server
   // that is down learns of its removal only later. After a rejection, the permit ends once the node has kept serving.
-  virtual void expect_removal(const nemesis::Node& node, bool was_rejected);
+  enum class Removal : std::uint8_t { requested, rejected, accepted };
+  virtual void expect_removal(const nemesis::Node& node, Removal stage);
   // From now on, a log line that matches the pattern is no alarm, and a crash with it is expected. Such an exit has
   // that line as its `last_lines`. This outlasts a restart, which may come just before the failpoint is enabled.
   void expect_crash(const nemesis::Node& node, const std::string& role, const std::string& pattern);

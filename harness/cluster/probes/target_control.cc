@@ -142,9 +142,10 @@ nemesis::Reply TargetControl::promote(const nemesis::Node& asked, const nemesis:
 nemesis::Reply TargetControl::remove(const nemesis::Node& asked, const nemesis::Member& member, Within within) {
   assert(target_.members);
   // The node may end before the answer arrives, or learn of its removal in a later life.
-  nodes_.expect_removal(member.node, /*was_rejected=*/false);
+  using enum NodeProcesses::Removal;
+  nodes_.expect_removal(member.node, requested);
   nemesis::Reply reply = send(target_.members->remove, asked, member, within);
-  if (!reply.accepted && !reply.in_doubt) nodes_.expect_removal(member.node, /*was_rejected=*/true);
+  if (!reply.in_doubt) nodes_.expect_removal(member.node, reply.accepted ? accepted : rejected);
   return reply;
 }
 

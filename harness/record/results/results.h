@@ -54,6 +54,8 @@ struct NodeExit {
   std::vector<std::string> last_lines;  // of its output, with an unexpected exit
   // The entry of the target's `exit-messages` that it logged. Only the verdict checks the condition of that entry.
   std::string declared_message{};
+  // It was unexpected, but no crash, and the node had started after a request to remove it that got no response.
+  bool may_be_removed = false;
   bool operator==(const NodeExit&) const = default;
 };
 

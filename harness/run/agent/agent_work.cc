@@ -169,7 +169,8 @@ class Agent {
     if (what == "resources") return {{"usage", checker::to_string(to_map(nodes_->resources(node_)))}};
     if (what == "retire") nodes_->retire(node_);
     if (what == "permit-exit") nodes_->permit_exit(node_, question.text("why"));
-    if (what == "expect-removal") nodes_->expect_removal(node_, question.number("rejected") > 0);
+    if (what == "expect-removal")
+      nodes_->expect_removal(node_, static_cast<NodeProcesses::Removal>(question.number("stage")));
     if (what == "say-if-running") return {{"running", nodes_->running().contains(node_) ? 1 : 0}};
     if (what == "watch-syncs") watch_syncs(id, question);
     if (what == "unwatch-syncs") nodes_->unwatch_syncs(node_, id);
@@ -291,6 +292,7 @@ class Agent {
            {"expected", exit.expected ? 1 : 0},
            {"status", exit.status.text()},
            {"declared", exit.declared_message},
+           {"may_be_removed", exit.may_be_removed ? 1 : 0},
            {"last_lines", boost::json::value_from(exit.last_lines)}}});
   }
 
