@@ -16,7 +16,8 @@ CpuShares::CpuShares(const Campaign& campaign) {
 }
 
 std::optional<std::size_t> CpuShares::next(const std::function<bool(std::size_t)>& is_ready) const {
-  double unknown_cost = 3;  // seconds
+  constexpr double first_cost = 3;  // seconds; low, so that every entry gets an early turn
+  double unknown_cost = first_cost;
   for (const auto& [plan, account] : accounts_) {
     if (account.finished > 0) unknown_cost = std::max(unknown_cost, account.seconds / account.finished);
   }
@@ -24,7 +25,8 @@ std::optional<std::size_t> CpuShares::next(const std::function<bool(std::size_t)
   double least = 0;
   for (const auto& [plan, account] : accounts_) {
     const double mean_cost = account.finished > 0 ? account.seconds / account.finished : unknown_cost;
-    const double used = mean_cost * (account.turns + 1) / account.share;
+    const double next_cost = account.finished > 0 ? mean_cost : first_cost;
+    const double used = (mean_cost * account.turns + next_cost) / account.share;
     if ((best && used >= least) || !is_ready(plan)) continue;
     best = plan;
     least = used;

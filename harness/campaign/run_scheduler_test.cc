@@ -273,6 +273,14 @@ TEST_F(SharedCampaign, DoesNotTakeRunsThatHaveNotEndedForCheapOnes) {
   EXPECT_EQ(unfinished, 3);
 }
 
+TEST_F(SharedCampaign, GivesEachEntryAnEarlyTurnAlthoughAnotherIsExpensive) {
+  campaign_.plans = {{.share = 10}, {.share = 1}};
+  CpuShares shares(campaign_);
+  shares.take_turn(0);
+  shares.finish(0, 30s);
+  EXPECT_EQ(shares.next([](std::size_t) { return true; }), 1U);
+}
+
 TEST_F(SharedCampaign, GivesTheTurnsOfASweepThatCannotRunToTheOthers) {
   campaign_.plans.push_back({.file = "sweep", .share = 100});
   EXPECT_EQ(execute(50).back().number, 50U);
