@@ -16,8 +16,8 @@ CpuShares::CpuShares(const Campaign& campaign) {
 }
 
 std::optional<std::size_t> CpuShares::next(const std::function<bool(std::size_t)>& is_ready) const {
-  constexpr double first_cost = 3;  // seconds; low, so that every entry gets an early turn
-  double unknown_cost = first_cost;
+  constexpr double max_next_cost = 3;  // seconds; otherwise one long run would delay the next for twice its time
+  double unknown_cost = max_next_cost;
   for (const auto& [plan, account] : accounts_) {
     if (account.finished > 0) unknown_cost = std::max(unknown_cost, account.seconds / account.finished);
   }
@@ -25,8 +25,7 @@ std::optional<std::size_t> CpuShares::next(const std::function<bool(std::size_t)
   double least = 0;
   for (const auto& [plan, account] : accounts_) {
     const double mean_cost = account.finished > 0 ? account.seconds / account.finished : unknown_cost;
-    const double next_cost = account.finished > 0 ? mean_cost : first_cost;
-    const double used = (mean_cost * account.turns + next_cost) / account.share;
+    const double used = (mean_cost * account.turns + std::min(mean_cost, max_next_cost)) / account.share;
     if ((best && used >= least) || !is_ready(plan)) continue;
     best = plan;
     least = used;

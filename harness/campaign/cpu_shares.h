@@ -1,9 +1,9 @@
 // Divides CPU time among the entries of a campaign that have a `share`. Pure; one thread.
 //
-// A turn goes to the entry that would be least ahead of its share after one more run, so cheap entries come first and
-// run more often. A run that has not ended counts with the mean cost of its entry. Until that is known, it counts with
-// the highest mean of any entry; otherwise long runs would look cheap, and fill every slot. With equal shares, and runs
-// of 1 s and 3 s:
+// A turn goes to the entry that would be least ahead of its share after one more short run, so cheap entries come first
+// and run more often. A run that has not ended counts with the mean cost of its entry. Until that is known, it counts
+// with the highest mean of any entry; otherwise long runs would look cheap, and fill every slot. With equal shares, and
+// runs of 1 s and 3 s:
 //
 //   cheap       1   2   3       4   5   6        CPU seconds after each run
 //   expensive               3               6

@@ -273,6 +273,18 @@ TEST_F(SharedCampaign, DoesNotTakeRunsThatHaveNotEndedForCheapOnes) {
   EXPECT_EQ(unfinished, 3);
 }
 
+TEST_F(SharedCampaign, ChargesAnEntryForALongRunOnlyOnce) {
+  campaign_.plans = {{.share = 1}, {.share = 1}};
+  CpuShares shares(campaign_);
+  const auto run = [&](std::size_t plan, std::chrono::seconds cpu) {
+    shares.take_turn(plan);
+    shares.finish(plan, cpu);
+  };
+  run(0, 30s);
+  for (int turn = 0; turn < 11; ++turn) run(1, 3s);
+  EXPECT_EQ(shares.next([](std::size_t) { return true; }), 0U);
+}
+
 TEST_F(SharedCampaign, GivesEachEntryAnEarlyTurnAlthoughAnotherIsExpensive) {
   campaign_.plans = {{.share = 10}, {.share = 1}};
   CpuShares shares(campaign_);
