@@ -174,7 +174,7 @@ TEST_F(OrdealRunsOnClusters, SpellAPlanOutWithoutARun) {
 TEST_F(OrdealRunsOnClusters, CheckAScenarioWithoutARun) {
   write_all(folder_ / "mine.yaml", "{name: mine, description: An election, steps: [{await: {leader: L}}]}");
   write_all(folder_ / "wrong.yaml", "{name: wrong, description: A typo, steps: [{awiat: {leader: L}}]}");
-  write_all(folder_ / "no-leader.yaml", "{extends: raftd, leader: ~, transfer: ~, members: ~}");
+  write_all(folder_ / "no-transfer.yaml", "{extends: raftd, transfer: ~}");
   struct Case {
     Words arguments;
     int exit_code;
@@ -183,7 +183,8 @@ TEST_F(OrdealRunsOnClusters, CheckAScenarioWithoutARun) {
   for (const auto& [arguments, exit_code, says] :
        {Case{{"mine.yaml", "--set", "nodes=5"}, 0, "nodes: 5"}, Case{{"split-brain"}, 0, "steps:"},
         Case{{"storm", "--seed", "1", "--target", "raftd"}, 0, "run storm --target=raftd --seed=1"},
-        Case{{"wrong.yaml"}, 254, "awiat"}, Case{{"mine.yaml", "--target", "./no-leader.yaml"}, 254, "cannot run"}}) {
+        Case{{"wrong.yaml"}, 254, "awiat"},
+        Case{{"failed-hand-over-ends", "--target", "./no-transfer.yaml"}, 254, "defines no transfer"}}) {
     const Finished checked = ordeal(with({"plan", "check"}, arguments));
     EXPECT_EQ(checked.exit_code, exit_code) << checked.err;
     EXPECT_TRUE(contains(checked.out + checked.err, says)) << checked.out << checked.err;

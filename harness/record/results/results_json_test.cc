@@ -189,7 +189,7 @@ TEST(ResultsJson, ABadFileIsRefusedWithPlaceAndCure) {
        ": findings[0].witness.call.type: unknown event type `call`"},
       {replaced(good, "\"load_began_ns\": 14", "\"load_began_ns\": 0.14"),
        ": load_began_ns: expected a 64-bit integer"},
-      {replaced(good, "\"expected\":true", "\"expected\":1"), ": exits[0].expected: expected true or false"},
+      {replaced(good, "\"expected\": true", "\"expected\": 1"), ": exits[0].expected: expected true or false"},
   };
   for (const auto& [json, said] : cases) EXPECT_EQ(complaint(json), "store/x/results.json" + said + cure);
 }
