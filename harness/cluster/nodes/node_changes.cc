@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <system_error>
 
+#include "harness/cluster/groups/group_watch.h"
 #include "harness/cluster/nodes/node_life.h"
 
 namespace ordeal::harness {
