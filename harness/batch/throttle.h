@@ -13,13 +13,16 @@
 // the usual one, and do not keep it down.
 //
 // A system that needs several seconds to start may need whole CPUs. It begins with fewer runs, and the idle time is
-// averaged over a whole start, so that a quiet moment does not admit more. A system that only waits gets them soon.
+// averaged over a whole start, so that a quiet moment does not admit more. A system that only waits gets them soon. One
+// that fills the CPUs for a whole start will do so again at its next restart, however idle they are in between. So its
+// number stays down as well.
 
 #pragma once
 
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 
 namespace ordeal::harness {
 
@@ -36,6 +39,7 @@ class Throttle {
     if (startup <= std::max(light_startup, idle_window_)) return;
     idle_window_ = startup;
     limit_ = std::clamp(static_cast<int>(usual_ * light_startup / startup), 1, limit_);
+    fewest_for_starts_ = limit_;
   }
 
   // Counts the observations; a run is known by the moment at which it began.
@@ -46,7 +50,8 @@ class Throttle {
   void observe_idle(double share, int running) {
     ++now_;
     if (share <= spare) last_busy_ = now_;
-    if (share < none && limit_ > usual_) --limit_;
+    if (share < none && limit_ > fewest_for_starts_.value_or(usual_)) --limit_;
+    if (share < none && fewest_for_starts_) ceiling_ = limit_;
     if (share > spare && running >= limit_) limit_ = std::min(share > plenty ? 2 * limit_ : limit_ + 1, ceiling_);
   }
 
@@ -57,7 +62,7 @@ class Throttle {
     if (overloaded && began >= last_lowered_) {
       last_lowered_ = now_;
       limit_ = std::max({1, limit_ * 3 / 4, beside_heavy_run ? std::min(limit_, usual_ / 2) : 0});
-      if (last_busy_ <= began && !beside_heavy_run) ceiling_ = limit_;
+      if ((last_busy_ <= began || fewest_for_starts_) && !beside_heavy_run) ceiling_ = limit_;
     }
     if (quiet_ < 3 * limit_) return;
     quiet_ = 0;
@@ -71,6 +76,7 @@ class Throttle {
 
   const int usual_, most_;
   int limit_, ceiling_;
+  std::optional<int> fewest_for_starts_;  // to which busy CPUs lower the number; nullopt: the system starts quickly
   std::chrono::nanoseconds idle_window_ = std::chrono::milliseconds(750);
   Moment now_ = 0, last_busy_ = 0, last_lowered_ = 0;
   int quiet_ = 0;  // runs since the last overload, or since more were allowed

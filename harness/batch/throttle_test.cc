@@ -82,5 +82,18 @@ TEST(Throttle, BeginsWithFewerRunsOfASystemThatStartsSlowlyAndWatchesAWholeStart
   }
 }
 
+TEST(Throttle, IdleTimeBetweenTheRestartsOfASystemThatFillsTheCpusAdmitsNoMoreRuns) {
+  Throttle throttle(4, 32);
+  throttle.expect_startup(std::chrono::milliseconds(2500));
+  throttle.observe_idle(0, 3);
+  throttle.observe_idle(0.9, 3);
+  EXPECT_EQ(throttle.limit(), 3);
+  observe(throttle, 1, true);
+  throttle.observe_idle(0.9, 3);
+  EXPECT_EQ(throttle.limit(), 2);
+  observe(throttle, 6, false);
+  EXPECT_EQ(throttle.limit(), 3);
+}
+
 }  // namespace
 }  // namespace ordeal::harness
