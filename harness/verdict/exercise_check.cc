@@ -46,7 +46,7 @@ void ExerciseCheck::observe(const checker::Event& event) {
   Attempts& attempts = operations_[event.f];
   ++attempts.total;
   attempts.worked += event.type == ok ? 1 : 0;
-  attempts.errors += checker::was_served(event) ? 0U : 1U;
+  if (!checker::was_served(event) && std::exchange(attempts.ok_before_error, ok_) != ok_) ++attempts.errors;
   attempts.last_problem = event.error;
 }
 

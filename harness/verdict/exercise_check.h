@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,7 +35,9 @@ class ExerciseCheck {
  private:
   struct Attempts {
     std::uint64_t total = 0, worked = 0;
-    std::uint64_t errors = 0;  // without negative responses, such as a mismatch
+    // Without negative responses, such as a mismatch. The errors of one outage count once, since they have one cause.
+    std::uint64_t errors = 0;
+    std::optional<std::uint64_t> ok_before_error{};  // the successes of all operations before the last error
     std::string last_problem{};
   };
   struct Shortfall {

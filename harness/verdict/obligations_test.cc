@@ -89,7 +89,7 @@ TEST(Exercise, ProvesNothingIfAKindOfOperationOrFaultThatTheRunReliesOnNeverWork
     std::size_t warnings = 0;
     int writes = 100, failed_cas = 0;
     std::optional<RunIntent> intent = RunIntent();
-    bool plans_faults = true, ended_by_violation = false;
+    bool plans_faults = true, ended_by_violation = false, is_outage = false;
   } table[] = {
       {"enough of both", valid, "Kk"},
       {"no fault took effect", not_exercised, "kk"},
@@ -104,6 +104,12 @@ TEST(Exercise, ProvesNothingIfAKindOfOperationOrFaultThatTheRunReliesOnNeverWork
       {.about = "hardly an operation", .verdict = not_exercised, .faults = "K", .writes = 99},
       {.about = "every cas is an error", .verdict = not_exercised, .faults = "K", .failed_cas = 39},
       {.about = "the only cas met a fault", .verdict = valid, .faults = "K", .warnings = 1, .failed_cas = 1},
+      {.about = "every cas met the same outage",
+       .verdict = valid,
+       .faults = "K",
+       .warnings = 1,
+       .failed_cas = 39,
+       .is_outage = true},
       {.about = "an old run keeps its verdict", .verdict = valid, .faults = "Kd", .failed_cas = 39, .intent = {}},
       {.about = "a plan without faults", .verdict = valid, .faults = "", .plans_faults = false},
       {.about = "a violation came first", .verdict = valid, .faults = "k", .ended_by_violation = true}};
@@ -115,8 +121,11 @@ TEST(Exercise, ProvesNothingIfAKindOfOperationOrFaultThatTheRunReliesOnNeverWork
     stages.observe(stage_event(stage::load_began));
     if (row.ended_by_violation) stages.seen_online = SeenViolation();
     ExerciseCheck check(plan, stages);
-    for (int i = 0; i < row.writes; ++i) check.observe({.type = checker::EventType::ok, .f = "write"});
-    for (int i = 0; i < row.failed_cas; ++i) check.observe({.type = checker::EventType::info, .f = "cas"});
+    for (int i = 0; i < row.writes; ++i) {
+      const int failures = row.is_outage ? (i == 0 ? row.failed_cas : 0) : (i < row.failed_cas ? 1 : 0);
+      for (int cas = 0; cas < failures; ++cas) check.observe({.type = checker::EventType::info, .f = "cas"});
+      check.observe({.type = checker::EventType::ok, .f = "write"});
+    }
     std::vector<FaultSpan> faults;
     for (const char letter : row.faults) {
       faults.emplace_back().kind = static_cast<char>(std::tolower(letter));
