@@ -195,7 +195,7 @@ void be_init(const InitStart& start, const std::function<int()>& inside) {
   try {
     harness = set_up(start, inside);
   } catch (const StepFailed& failed) {
-    const Refusal refusal{.step = failed.step, .error = failed.error, .user_namespace = start.user_namespace};
+    const SandboxRefusal refusal{.step = failed.step, .error = failed.error, .user_namespace = start.user_namespace};
     // Shorter than PIPE_BUF, so it is written completely, or not at all if the supervisor is gone.
     _exit(write(start.report, &refusal, sizeof refusal) == sizeof refusal ? 1 : 2);
   }

@@ -15,7 +15,7 @@ namespace ordeal::harness {
 // What the supervisor passes to init.
 struct InitStart {
   int supervisor_lives = -1;  // read end of a pipe whose write end only the supervisor has; EOF: the supervisor is gone
-  int report = -1;            // if a step fails, init writes a Refusal here; it closes this when the harness runs
+  int report = -1;  // if a step fails, init writes a SandboxRefusal here; it closes this when the harness runs
   SandboxNetwork network = SandboxNetwork::own;
   bool user_namespace = false;  // maps uid and gid to 0
   uid_t uid = 0;

@@ -11,7 +11,7 @@
 namespace ordeal::harness {
 namespace {
 
-std::string refused_step(const Refusal& refusal) {
+std::string refused_step(const SandboxRefusal& refusal) {
   switch (refusal.step) {
     case SandboxStep::create_namespaces:
       return refusal.user_namespace ? "create user, mount, PID, network, UTS and IPC namespaces"
@@ -49,7 +49,7 @@ std::optional<std::string> forbidding_limit(const SysctlReader& sysctl, bool use
   return zero == limits.end() ? std::nullopt : std::optional<std::string>(*zero);
 }
 
-std::string refusal_hint(const Refusal& refusal, const SysctlReader& sysctl) {
+std::string refusal_hint(const SandboxRefusal& refusal, const SysctlReader& sysctl) {
   const bool user = refusal.user_namespace;
   const std::string or_sudo = user ? ", or run with sudo" : "";
   if (refusal.step == SandboxStep::claim_addresses) return "the loopback interface must be up: ip link set lo up";
@@ -86,7 +86,7 @@ std::optional<std::string> read_sysctl(const std::string& name) {
   return value;
 }
 
-SandboxError explain(const Refusal& refusal, const SysctlReader& sysctl) {
+SandboxError explain(const SandboxRefusal& refusal, const SysctlReader& sysctl) {
   return SandboxError(fmt::format("sandbox: cannot {}: {}", refused_step(refusal), std::strerror(refusal.error)),
                       refusal_hint(refusal, sysctl));
 }

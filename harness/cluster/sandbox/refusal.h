@@ -29,12 +29,12 @@ enum class SandboxStep : std::int32_t {
 using SysctlReader = std::function<std::optional<std::string>(const std::string& name)>;
 std::optional<std::string> read_sysctl(const std::string& name);
 
-struct Refusal {
+struct SandboxRefusal {
   SandboxStep step = SandboxStep::create_namespaces;
   int error = 0;                // errno
   bool user_namespace = false;  // it was tried with a user namespace, which is needed without CAP_SYS_ADMIN
 };
 
-SandboxError explain(const Refusal& refusal, const SysctlReader& sysctl);
+SandboxError explain(const SandboxRefusal& refusal, const SysctlReader& sysctl);
 
 }  // namespace ordeal::harness

@@ -9,7 +9,7 @@ namespace ordeal::harness {
 namespace {
 
 struct Case {
-  Refusal refusal;
+  SandboxRefusal refusal;
   std::map<std::string, std::string> sysctls;
   std::string message;
 };

@@ -99,7 +99,7 @@ int supervise(pid_t init) {
 
 // Returns when the harness runs, or throws what stopped init before that.
 void await_set_up(pid_t init, const os::Descriptor& report) {
-  Refusal refusal;
+  SandboxRefusal refusal;
   const ssize_t length = report.read_some({reinterpret_cast<char*>(&refusal), sizeof refusal});
   if (length != sizeof refusal) return;  // EOF: the harness runs, or init was killed, which supervise() will notice
   while (waitpid(init, nullptr, 0) < 0) assert(errno == EINTR);
