@@ -65,6 +65,9 @@ class Cluster {
   // The TCP port on which the node listens for other nodes; nullopt: unknown.
   virtual std::optional<std::uint16_t> peer_port(const Node& /*node*/) const { return std::nullopt; }
   virtual int stop_signal() const { return SIGTERM; }  // asks a node to shut down properly
+  // The target's limits. nullopt: it declares none.
+  virtual std::optional<std::chrono::milliseconds> stops_within() const { return std::nullopt; }
+  virtual std::chrono::milliseconds ready_within() const { return std::chrono::seconds(5); }
   virtual std::filesystem::path data_folder(const Node& node) const = 0;
 
   // nullptr: the node's system calls are not intercepted.
@@ -90,6 +93,8 @@ class Cluster {
 
   // Announces that the node's exit is wanted, so that the target is not blamed for it. Call it before the signal.
   virtual void expect_exit(const Node& node) = 0;
+  // Withdraws that announcement, because the node has exceeded stops_within(). Call it before the node is killed.
+  virtual void blame_slow_stop(const Node& /*node*/) {}
   // Waits until no process of the node is left. Returns how it ended; nullopt: not yet.
   virtual std::optional<os::ExitStatus> await_exit(const Node& node, std::chrono::milliseconds within) = 0;
   // How the process that was started has ended, even if others of the node go on; nullopt: it runs.

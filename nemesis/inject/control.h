@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -21,6 +22,8 @@ struct Reply {
   bool accepted = false;  // the target said that it was done
   std::string said{};     // "409 {\"code\":\"change_pending\"}", "no answer within 1000 ms"
   bool in_doubt = false;  // there was no answer, so the target may still do it
+  // Whether the target file lists this response among the request's `refusals`.
+  enum class Declared : std::uint8_t { no, if_quorum_at_risk, always } declared = Declared::no;
 };
 
 struct PerformedAction {
@@ -72,6 +75,19 @@ class Control {
   virtual Reply undo(const PerformedAction& /*action*/) { return {.accepted = true}; }
   // Restarts the nodes that an action has crashed. False: no action can do that.
   virtual bool restart_crashed() { return false; }
+
+  // A successful backup replaces the previous one.
+  virtual Reply back_up(const Node& /*at*/) { return {}; }
+  // The next three rebuild the cluster from one survivor, or without one from the backup. The first makes all nodes
+  // spares, and returns whether the survivor was running and has stopped gracefully. The second returns when the
+  // members of the new cluster are ready, and the third is for a cluster that accepts writes.
+  virtual bool shut_down(const Node& /*survivor*/) { return false; }
+  virtual Reply rebuild(const Node& /*survivor*/) { return {}; }
+  virtual Reply finish_rebuild(const Node& /*survivor*/, const Node& /*leader*/) { return {}; }
+  // `moved` has the server's ID, and its new node.
+  virtual Reply announce_move(const Node& /*asked*/, const Member& /*moved*/, Within /*within*/) { return {}; }
+  // Stops the server, and starts it with its data at a node that is no member. `from` becomes a spare.
+  virtual void move_server(const Node& /*from*/, const Node& /*to*/) {}
 
   // Nodes that are no members and do not run.
   virtual Nodes spares() const = 0;

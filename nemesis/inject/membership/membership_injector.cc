@@ -150,7 +150,11 @@ std::optional<std::string> MembershipInjector::settle(milliseconds within) {
     std::this_thread::sleep_until(roster_.open_requests.extract(node).mapped().expected_by);
     progress = run(change, within);
   }
+  roster_.refusal.clear();
   if (progress.done || cluster_.fate_of_group() == GroupFate::merged) return std::nullopt;
+  if (const auto& last = progress.unheeded;
+      last && !last->accepted && !last->in_doubt && last->declared != Reply::Declared::always)
+    roster_.refusal = last->said;
   for (const auto& [node, started] : roster_.joining) {
     if (!progress.members.empty() && find_member(progress.members, node) == nullptr) roster_.removed.insert(node);
   }

@@ -54,6 +54,7 @@ void Reconfiguration::advance(const std::optional<Node>& asked, std::unique_lock
   progress_.failed = is_only_attempt;
   if (!asked || !read_members(*asked)) return;
   const std::optional<MemberChange> change = next();
+  if (std::exchange(last_change_, change) != change) progress_.unheeded.reset();
   // Some targets promote by removing the learner and adding a voter. If that is interrupted, it must join again.
   const bool may_rejoin = change && goal_.retries && roster_.promoting.contains(change->member.node);
   if (goal_.step == What::promote && change && change->what != What::promote && !may_rejoin) {
@@ -312,6 +313,7 @@ bool Reconfiguration::send(What what, const Members& members) {
   for (auto& [node, response] : replies) {
     const Reply reply = unlocked([&response = response] { return response.get(); });
     progress_.said = reply.accepted ? "the last request was accepted, but not confirmed in time" : reply.said;
+    progress_.unheeded = reply;
     accepted = accepted || reply.accepted;
     if (reply.accepted) count(what);
     roster_.open_requests.erase(node);

@@ -46,8 +46,9 @@ class Reconfiguration {
     bool failed = false;  // the only request was not accepted
     int added = 0, promoted = 0, removed = 0;
     bool deposed_leader = false;
-    std::string said{};  // the last response, or the last obstacle
-    Members members{};   // as they were last listed
+    std::string said{};               // the last response, or the last obstacle
+    Members members{};                // as they were last listed
+    std::optional<Reply> unheeded{};  // the response to the last request, while the list does not show that change
     bool changed() const { return added + promoted + removed > 0; }
   };
 
@@ -97,6 +98,7 @@ class Reconfiguration {
   const Goal goal_;
   Progress progress_;
   Node asked_;
+  std::optional<MemberChange> last_change_;
   std::uint64_t listed_at_revision_ = 0;
   std::unique_lock<std::mutex>* lock_ = nullptr;
   std::optional<Time> depose_at_;

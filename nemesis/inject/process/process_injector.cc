@@ -51,7 +51,7 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-constexpr milliseconds exit_bound{5000};   // from the signal to the end of the process
+constexpr milliseconds exit_bound{5000};   // from the signal to the end of the process, unless the target has a limit
 constexpr milliseconds look_interval{50};  // for a program that is kept down
 
 std::optional<std::string> program_in(const Fault& fault) {
@@ -81,7 +81,7 @@ class ProcessInjector final : public Injector {
   };
 
   void take_down(std::uint64_t id, Kind kind, const Nodes& nodes, Findings& findings);
-  bool await_end(const Node& node, Kind kind, Findings& findings);
+  bool await_end(const Node& node, Kind kind, steady_clock::time_point signalled, Findings& findings);
   std::optional<os::ExitStatus> end_by_force(const Node& node);
   void bring_up(std::uint64_t id, const Node& node, Findings& findings);
   bool end_program(const Node& node, const std::string& name, Findings& findings);
@@ -142,8 +142,9 @@ void ProcessInjector::take_down(std::uint64_t id, Kind kind, const Nodes& nodes,
     if (NodeDisk* const disk = cluster_.disk(node); disk != nullptr && kind == Kind::stop) disk->let_syncs_go();
     pauses_.forget(node, findings);
   }
+  const steady_clock::time_point signalled = steady_clock::now();
   for (const auto& [node, processes] : struck) {
-    const bool ended = await_end(node, kind, findings);
+    const bool ended = await_end(node, kind, signalled, findings);
     if (kind == Kind::stop) starver_.release(node);
     if (ended) {
       findings.count("processes_ended", static_cast<std::int64_t>(processes));
@@ -153,13 +154,16 @@ void ProcessInjector::take_down(std::uint64_t id, Kind kind, const Nodes& nodes,
   }
 }
 
-bool ProcessInjector::await_end(const Node& node, Kind kind, Findings& findings) {
+bool ProcessInjector::await_end(const Node& node, Kind kind, steady_clock::time_point signalled, Findings& findings) {
+  const milliseconds limit = cluster_.stops_within().value_or(exit_bound);
+  const milliseconds left = std::chrono::ceil<milliseconds>(signalled + limit - steady_clock::now());
   std::optional<os::ExitStatus> end;
-  if (kind == Kind::stop) {
-    end = cluster_.await_exit(node, exit_bound);
-    if (!end)
-      findings.note(fmt::format("{} did not exit within {} s of SIG{} and was killed", node, exit_bound.count() / 1000,
-                                ::sigabbrev_np(cluster_.stop_signal())));
+  if (kind == Kind::stop) end = cluster_.await_exit(node, std::max(left, milliseconds(0)));
+  if (kind == Kind::stop && !end) {
+    if (cluster_.stops_within()) cluster_.blame_slow_stop(node);
+    findings.count("stops_that_needed_sigkill", 1);
+    findings.note(fmt::format("{} did not exit within {:g} s of SIG{} and was killed", node,
+                              std::chrono::duration<double>(limit).count(), ::sigabbrev_np(cluster_.stop_signal())));
   }
   if (!end) end = end_by_force(node);
   if (!end) {

@@ -9,10 +9,15 @@
 // node forth and back. Healing switches back as well, unless the version is to be kept; then the next upgrade does. A
 // node that another fault holds down is not started, and a pause ends with its process.
 //
+// A node keeps its version until it has been seen ready with it, because a rollback would hide a version that cannot
+// start. A switch that must wait for that is made when all faults have healed. The liveness check finds a node that is
+// still not ready then.
+//
 // The evidence is what /proc shows of the nodes' main processes before and after.
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cassert>
 #include <chrono>
 #include <map>
@@ -31,9 +36,11 @@ namespace ordeal::nemesis {
 namespace {
 
 using std::chrono::milliseconds;
+using Count = std::pair<std::string, std::int64_t>;
 
-// How long a node may take to be ready again; other faults wait meanwhile.
-constexpr milliseconds ready_bound{5000};
+// Other faults wait meanwhile, and one of them may be why a node is not ready. So only a node that was ready before its
+// restart gets the target's whole limit.
+constexpr milliseconds readiness_probe_bound{1000}, unready_node_bound{5000};
 constexpr milliseconds exec_bound{5000};
 // Marks the ids under which nodes are stopped by the process injector. Ids of a schedule are small.
 constexpr std::uint64_t roll_bit = std::uint64_t{1} << 61;
@@ -43,18 +50,20 @@ class UpgradeInjector final : public Injector {
   UpgradeInjector(Cluster& cluster, Injector& processes) : cluster_(cluster), processes_(processes) {}
   Evidence inject(std::uint64_t id, const Fault& fault, const Aim& aim) override;
   Evidence heal(std::uint64_t id) override;
+  std::optional<std::string> settle(milliseconds within) override;
 
  private:
   struct Active {
     bool keep = false;
-    std::vector<Node> nodes{};  // those that were restarted so far
-    Nodes changed{};            // those of them that were seen to run something else afterwards
+    std::vector<Node> nodes{};
+    Nodes changed{};  // those of them that were seen to run something else afterwards
+    Nodes waiting{};  // those whose switch had to wait
     Evidence evidence{};
   };
   struct Rolled {
     bool ran = false;      // it ran before and after
     bool changed = false;  // it runs something else
-    bool ready = true;     // or it is down, so that there is no need to wait for it
+    bool waits = false;    // it has not been ready with its present version yet, and keeps that
   };
 
   void turn(std::uint64_t id, const Node& node, bool keep);
@@ -66,7 +75,9 @@ class UpgradeInjector final : public Injector {
   Injector& processes_;
   std::map<std::uint64_t, Active> active_;
   std::map<Node, std::set<std::uint64_t>> turned_by_;
-  Nodes kept_;  // nodes that stay switched until another upgrade strikes them
+  Nodes kept_;                     // nodes that stay switched until another upgrade strikes them
+  std::map<Node, bool> versions_;  // whether a node starts as the other version
+  Nodes unproven_;                 // they have not been ready since their version changed
 };
 
 bool UpgradeInjector::is_other(const Node& node) const {
@@ -101,7 +112,14 @@ std::optional<ProgramSeen> UpgradeInjector::program(const Node& node) const {
 
 UpgradeInjector::Rolled UpgradeInjector::roll(std::uint64_t id, const Node& node, Findings& findings) {
   const bool other = is_other(node);
-  cluster_.set_version(node, other);
+  if (versions_[node] == other) return {};
+  const bool was_ready = !cluster_.processes(node).empty() && !cluster_.why_not_ready(node, readiness_probe_bound);
+  if (!was_ready && unproven_.contains(node)) {
+    findings.note(node + " keeps its version for now, because it has not been ready with it");
+    return {.waits = true};
+  }
+  cluster_.set_version(node, versions_[node] = other);
+  unproven_.insert(node);
   const std::string_view version = other ? "the alternate version" : "the original version";
   const std::optional<ProgramSeen> before = program(node);
   if (!before) {
@@ -109,12 +127,17 @@ UpgradeInjector::Rolled UpgradeInjector::roll(std::uint64_t id, const Node& node
     return {};
   }
   const Evidence stopped = processes_.inject(id | roll_bit, Stop{}, Aim{.nodes = {node}});
-  if (!stopped.effect) findings.note(stopped.note);
+  const bool was_killed = std::ranges::count(stopped.counts, "stops_that_needed_sigkill", &Count::first) > 0;
+  if (was_killed) findings.count("stops_that_needed_sigkill", 1);
+  if (!stopped.effect || was_killed) findings.note(stopped.note);
   findings.count_starts(processes_.heal(id | roll_bit), "nodes_restarted");
   Rolled rolled;
-  if (const auto why = cluster_.why_not_ready(node, ready_bound)) {
-    findings.note(fmt::format("{} was not ready within {} s: {}", node, ready_bound.count() / 1000, *why));
-    rolled.ready = false;
+  const milliseconds bound =
+      was_ready ? cluster_.ready_within() : std::min(cluster_.ready_within(), unready_node_bound);
+  if (const auto why = cluster_.why_not_ready(node, bound)) {
+    findings.note(fmt::format("{} with {}: {}", node, version, *why));
+  } else {
+    unproven_.erase(node);
   }
   const std::optional<ProgramSeen> after = program(node);
   rolled.ran = after.has_value();
@@ -144,16 +167,12 @@ Evidence UpgradeInjector::inject(std::uint64_t id, const Fault& fault, const Aim
       findings.saw_effect();
       active.changed.insert(node);
     }
-    if (rolled.ready) continue;
-    if (active.nodes.size() < order.size())
-      findings.note(fmt::format("the rolling upgrade stopped after {} of {} nodes", active.nodes.size(), order.size()));
-    break;
+    if (rolled.waits) active.waiting.insert(node);
   }
   active.evidence = findings.evidence();
   return findings.evidence();
 }
 
-// Restarts all nodes, even if one is not ready in time.
 Evidence UpgradeInjector::heal(std::uint64_t id) {
   const Active active = take_out(active_, id);
   Findings findings(active.evidence);
@@ -162,6 +181,9 @@ Evidence UpgradeInjector::heal(std::uint64_t id) {
     return findings.evidence();
   }
   std::string stuck;
+  for (const Node& node : active.waiting) {  // this is the last chance to run the version that the fault has chosen
+    if (roll(id, node, findings).waits) findings.count("nodes_not_upgraded", 1);
+  }
   for (const Node& node : active.nodes) {
     turned_by_[node].erase(id);
     const Rolled rolled = roll(id, node, findings);
@@ -172,6 +194,15 @@ Evidence UpgradeInjector::heal(std::uint64_t id) {
     throw std::runtime_error(fmt::format("cannot heal upgrade #{}: these nodes were not rolled back:{}", id, stuck));
   }
   return findings.evidence();
+}
+
+std::optional<std::string> UpgradeInjector::settle(milliseconds /*within*/) {
+  for (const auto& [node, other] : versions_) {
+    if (other == is_other(node) || cluster_.why_not_ready(node, cluster_.ready_within())) continue;
+    Findings unrecorded;  // the history has the node's exit
+    roll(freeze_id, node, unrecorded);
+  }
+  return std::nullopt;
 }
 
 }  // namespace

@@ -62,11 +62,14 @@ class FakeCluster final : public InertCluster {
     if (other) other_.insert(node);
     if (!other && !never_turns_back) other_.erase(node);
   }
-  std::optional<std::string> why_not_ready(const Node& node, milliseconds) override {
-    if (never_ready == node) return "it says 503";
+  std::optional<std::string> why_not_ready(const Node& node, milliseconds within) override {
+    longest_wait = std::max(longest_wait, within);
+    if (never_ready == node && other_.contains(node)) return "it says 503";
     steps.push_back(node + " is ready");
     return std::nullopt;
   }
+
+  milliseconds ready_within() const override { return milliseconds(60000); }
 
   void end(const Node& node, int signal) {
     for (const pid_t process : processes(node)) ::kill(process, signal);
@@ -83,7 +86,8 @@ class FakeCluster final : public InertCluster {
   std::vector<std::string> versions() const { return {version("n1"), version("n2"), version("n3")}; }
 
   std::vector<std::string> steps;
-  Node never_ready;
+  milliseconds longest_wait{0};
+  Node never_ready;  // with the other version
   bool ignores_versions = false, never_turns_back = false;
 
  private:
@@ -120,12 +124,13 @@ TEST(UpgradeInjector, RestartsTheNextNodeOnlyWhenTheOneBeforeIsReady) {
     World world;
     world.injector->inject(1, Upgrade{}, {.nodes = everybody, .draw = draw});
     const std::vector<std::string>& steps = world.cluster.steps;
-    ASSERT_THAT(steps, SizeIs(9));
-    for (std::size_t i = 0; i < steps.size(); i += 3) {
+    ASSERT_THAT(steps, SizeIs(12));
+    for (std::size_t i = 0; i < steps.size(); i += 4) {
       const Node node = steps[i].substr(0, 2);
-      EXPECT_EQ(steps[i], node + " ends");
-      EXPECT_EQ(steps[i + 1], node + " starts");
-      EXPECT_EQ(steps[i + 2], node + " is ready");
+      EXPECT_EQ(steps[i], node + " is ready");
+      EXPECT_EQ(steps[i + 1], node + " ends");
+      EXPECT_EQ(steps[i + 2], node + " starts");
+      EXPECT_EQ(steps[i + 3], node + " is ready");
     }
     firsts.insert(steps[0].substr(0, 2));
     world.injector->heal(1);
@@ -133,22 +138,26 @@ TEST(UpgradeInjector, RestartsTheNextNodeOnlyWhenTheOneBeforeIsReady) {
   EXPECT_EQ(firsts, everybody) << "the order is drawn";
 }
 
-TEST_F(UpgradeInjectorTest, EndsTheRollWhereANodeIsNotReadyAndStillTurnsAllBack) {
+TEST_F(UpgradeInjectorTest, ReplacesEveryNodeAndLeavesOneThatWasNeverReadyOnItsVersion) {
   cluster.never_ready = "n2";
-  std::size_t shortest = 3;
-  for (std::uint64_t draw = 0; draw < 10; ++draw) {
-    const Evidence injected = injector->inject(draw, Upgrade{}, {.nodes = everybody, .draw = draw});
-    const auto turned = static_cast<std::size_t>(std::ranges::count(cluster.versions(), "2000"));
-    shortest = std::min(shortest, turned);
-    EXPECT_EQ(cluster.version("n2"), "2000");
-    EXPECT_THAT(injected.note, HasSubstr("n2 was not ready within 5 s: it says 503"));
-    const std::string end =
-        turned == 3 ? "" : "the rolling upgrade stopped after " + std::to_string(turned) + " of 3 nodes";
-    EXPECT_THAT(injected.note, HasSubstr(end));
-    injector->heal(draw);
-    EXPECT_THAT(cluster.versions(), ElementsAre("1000", "1000", "1000"));
-  }
-  EXPECT_EQ(shortest, 1U);
+  const Evidence injected = injector->inject(1, Upgrade{}, {.nodes = everybody});
+  EXPECT_THAT(cluster.versions(), ElementsAre("2000", "2000", "2000"));
+  EXPECT_THAT(injected.note, HasSubstr("n2 with the alternate version: it says 503"));
+  EXPECT_EQ(cluster.longest_wait, cluster.ready_within());
+  injector->heal(1);
+  injector->settle(milliseconds(0));
+  EXPECT_THAT(cluster.versions(), ElementsAre("1000", "2000", "1000"));
+  cluster.never_ready.clear();
+  injector->settle(milliseconds(0));
+  EXPECT_THAT(cluster.versions(), ElementsAre("1000", "1000", "1000"));
+}
+
+TEST_F(UpgradeInjectorTest, CountsANodeThatItCouldNeverReplace) {
+  cluster.never_ready = "n2";
+  injector->inject(1, Upgrade{{}, true}, {.nodes = {"n2"}});
+  injector->heal(1);
+  injector->inject(2, Upgrade{}, {.nodes = {"n2"}});
+  EXPECT_THAT(injector->heal(2).counts, Contains(Pair("nodes_not_upgraded", 1)));
 }
 
 TEST_F(UpgradeInjectorTest, WhatIsKeptIsTurnedBackByTheNextOne) {
