@@ -113,6 +113,7 @@ ordeal_library(checker
     bank/bank_check.cc
     causal_reverse/causal_reverse_check.cc
     monotonic/monotonic_check.cc
+    lease/lease_check.cc
     unique/unique_check.cc
     groups/group_status.cc
     groups/topology.cc
@@ -256,6 +257,7 @@ ordeal_test(checker_properties_test
     queue/queue_check_test.cc
     causal_reverse/causal_reverse_check_test.cc
     monotonic/monotonic_check_test.cc
+    lease/lease_check_test.cc
     watch/watch_check_test.cc
     watch/every_history_test.cc
     status/optional_invariants_test.cc status/status_check_test.cc

@@ -13,7 +13,8 @@ inline bool was_declined(const Event& completion) {
 }
 
 inline bool was_served(const Event& completion) {
-  return completion.type == EventType::ok || (completion.type == EventType::fail && completion.error == "mismatch") ||
+  const bool is_negative = completion.error == "mismatch" || completion.error == "lease-expired";
+  return completion.type == EventType::ok || (completion.type == EventType::fail && is_negative) ||
          was_declined(completion);
 }
 

@@ -6,6 +6,7 @@
 #include "checker/causal_reverse/causal_reverse_check.h"
 #include "checker/counter/counter_check.h"
 #include "checker/counter/counter_judge.h"
+#include "checker/lease/lease_check.h"
 #include "checker/lock/lock_check.h"
 #include "checker/lock/reentrant_lock.h"
 #include "checker/log/log_check.h"
@@ -64,6 +65,10 @@ std::vector<Judge> table() {
        .check_of_run = free_lock_check,
        .keys_are_independent = true,
        .stops_at_violation = true},
+      {.name = "lease",
+       .operations = "grant {ttl} -> {lease, ttl}, renew {lease}, revoke {lease}, read -> v or nil",
+       .promise = "a key lasts for the TTL of its lease and not much longer, and a lease that has ended stays ended",
+       .event_check = [] { return std::make_unique<LeaseCheck>(); }},
       {.name = "kv-append",
        .operations = "get -> \"ab\", put \"a\", append \"b\"",
        .promise = at_one_moment,

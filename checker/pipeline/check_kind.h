@@ -34,13 +34,15 @@ enum class CheckKind : std::uint8_t {
   final_write,
   sanitizers,
   commands,
+  step_down,
   operations
 };
 
 inline constexpr std::array<std::string_view, static_cast<std::size_t>(CheckKind::operations)> check_names = {
-    "setup",      "complete",    "steps",          "replies", "status",      "liveness",   "availability",
-    "log-alarms", "exits",       "steady-leader",  "growth",  "exercised",   "online",     "assertions",
-    "read-back",  "convergence", "data-directory", "raft",    "final-write", "sanitizers", "commands"};
+    "setup",        "complete",   "steps",     "replies",       "status",         "liveness",
+    "availability", "log-alarms", "exits",     "steady-leader", "growth",         "exercised",
+    "online",       "assertions", "read-back", "convergence",   "data-directory", "raft",
+    "final-write",  "sanitizers", "commands",  "step-down"};
 
 inline std::string check_name(CheckKind kind) {
   return std::string(check_names.at(static_cast<std::size_t>(kind)));

@@ -119,6 +119,8 @@ struct StatusCheck::State {
   NamedViolations anomalies;
   std::uint64_t violated = 0;
   std::uint64_t answers = 0;
+  bool has_checked = false;    // any of them
+  bool is_rebuilding = false;  // a restore may create one Raft group after another
   std::optional<std::string> first;
 
   void complain(Violation violation) {
@@ -129,6 +131,15 @@ struct StatusCheck::State {
     if (violations.size() < most_violations) violations.push_back(std::move(violation));
   }
 
+  void forget_reports() {
+    nodes.clear();
+    leaders.clear();
+    untold.clear();
+    states.clear();
+    uncompared.clear();
+    optional_invariants = {};
+  }
+
   // When this node was last heard of; 0: never.
   std::chrono::nanoseconds heard_of(const std::string& node) const {
     const auto found = nodes.find(node);
@@ -136,6 +147,7 @@ struct StatusCheck::State {
   }
 
   void observe(const NodeStatus& answer) {
+    has_checked = true;
     if (answer.term && (untold.empty() || untold.rbegin()->first < *answer.term)) {
       untold[*answer.term] = heard_of(answer.node);
     }
@@ -312,7 +324,7 @@ struct StatusCheck::State {
 
   Finding judged() const {
     Finding finding{.check = "status", .verdict = Verdict::valid};
-    if (nodes.empty()) {
+    if (!has_checked) {
       finding.verdict = Verdict::not_exercised;
       finding.summary =
           answers == 0 ? "no node ever reported its status"
@@ -355,9 +367,13 @@ void StatusCheck::observe(const Event& event) {
     const std::string node = event.value.text_at("node");
     if (std::exchange(state_->replicas[node], *replica) != *replica) state_->nodes.erase(node);
   }
+  if (event.f == cluster_rebuilt) {
+    state_->forget_reports();
+    state_->is_rebuilding = !event.value.field_or("is_complete", false);
+  }
   if (const auto answer = answer_of(event)) {
     ++state_->answers;
-    if (!is_still_loading(event)) state_->observe(*answer);
+    if (!is_still_loading(event) && !state_->is_rebuilding) state_->observe(*answer);
   } else if (const auto fault = affected_by(event)) {
     state_->observe(*fault, event.time);
   }

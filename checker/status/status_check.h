@@ -56,6 +56,8 @@ namespace ordeal::checker {
 
 inline constexpr const char* status_observation = "status";  // the f of these events
 inline constexpr const char* folder_emptied = "emptied";
+// After a restore or a forced recovery, no node is bound by what any node reported before.
+inline constexpr const char* cluster_rebuilt = "rebuilt";
 
 // Whether this status event comes from a node that has not loaded its state yet. Such an event says nothing about it.
 bool is_still_loading(const Event& status);

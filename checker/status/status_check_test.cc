@@ -81,6 +81,19 @@ TEST(StatusCheck, AServerThatWasRemovedEmptiedAndAddedAgainMayForgetItsTermOnce)
   EXPECT_TRUE(check.violation().has_value()) << "of its life since then nothing may be forgotten";
 }
 
+TEST(StatusCheck, ARebuiltClusterIsBoundOnlyByWhatItReportsAfterwards) {
+  StatusCheck check;
+  check.observe(event_of({1, "n1", 0, "leader", 1, 5, 5, "a"}, 0));
+  check.observe(of_nemesis(1, cluster_rebuilt, {{"is_complete", false}}));
+  check.observe(event_of({2, "n2", 1, "leader", 1, 5, 5, "b"}, 2));
+  check.observe(event_of({3, "n3", 1, "leader", 1, 5, 5, "c"}, 3));
+  check.observe(of_nemesis(4, cluster_rebuilt, {{"is_complete", true}}));
+  check.observe(event_of({5, "n3", 1, "leader", 1, 5, 5, "c"}, 5));
+  EXPECT_FALSE(check.violation()) << *check.violation();
+  check.observe(event_of({6, "n1", 1, "leader", 1, 5, 5, "c"}, 6));
+  EXPECT_TRUE(check.violation().has_value());
+}
+
 TEST(StatusCheck, AFolderThatWasEmptyBeforeTheFirstLifeExcusesNothingLater) {
   StatusCheck check;
   check.observe(event_of({1, "n1", 0, "follower", 4, 5, 5, "a"}, 0));
