@@ -1,6 +1,6 @@
 # PURE. What clients do.
 ordeal_library(workloads
-  SOURCES append.cc bank.cc causal_reverse.cc compare_and_set.cc counter.cc list_append.cc lock.cc long_fork.cc mixed.cc
+  SOURCES append.cc bank.cc causal_reverse.cc compare_and_set.cc counter.cc lease.cc list_append.cc lock.cc long_fork.cc mixed.cc
           log.cc monotonic.cc number_list.cc queue.cc register.cc set.cc transactions.cc txn.cc watch.cc workload.cc
   LINK checker)
 ordeal_test(workloads_test

@@ -45,6 +45,7 @@ using Steps = Step (*)(const Operation& operation, const std::vector<Outcome>& a
 //              milliseconds, though it was answered · read nil
 //   queue      enqueue 12 · dequeue nil, which returns the value or nil · drain nil, which returns the list of all
 //   lock       acquire nil, which returns a fencing token · release 7 · read nil, which returns the last token
+//   lease      grant {"ttl":2}, which returns {"lease":7,"ttl":2} · renew {"lease":7} · revoke {"lease":7} · read nil
 //   bank       transfer {"from":0,"to":1,"amount":5} · read {"accounts":8}, which returns a map of all balances
 //   watch      change {"3":17,"4":nil}, which returns its revision · watch {"from":812}, which returns the changes
 //   txn        txn [["r","3",nil],["w","4",17]], without a key: all accesses at once; the answer has what was read

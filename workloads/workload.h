@@ -16,6 +16,7 @@
 #include "workloads/bank.h"
 #include "workloads/causal_reverse.h"
 #include "workloads/counter.h"
+#include "workloads/lease.h"
 #include "workloads/list_append.h"
 #include "workloads/lock.h"
 #include "workloads/log.h"
@@ -56,7 +57,8 @@ using Workloads = Kinds<RegisterSpec,       //
                         LongForkSpec,       //
                         CausalReverseSpec,  //
                         MonotonicSpec,      //
-                        LogSpec>;
+                        LogSpec,            //
+                        LeaseSpec>;
 using WorkloadSpec = Workloads::Spec;
 
 std::string_view name_of(const WorkloadSpec& spec);

@@ -1,5 +1,7 @@
 #include "harness/batch/run_spec.h"
 
+#include <algorithm>
+
 #include "harness/spec/schema/config_error.h"
 
 namespace ordeal::harness {
@@ -22,6 +24,17 @@ script::Duration explicit_time(const script::Step& step) {
   return call != nullptr ? call->timeout * (1 + std::ssize(call->retry_at)) : none;
 }
 
+// What the target's limits allow a step that stops or restarts nodes, one after the other.
+script::Duration restart_time(const script::Step& step, const Target& target, int nodes) {
+  const auto* inject = std::get_if<script::Inject>(&step.action);
+  const script::Duration stop = target.stops_within.value_or(script::Duration(0));
+  if (inject != nullptr && std::holds_alternative<nemesis::Stop>(inject->fault)) return stop;
+  const bool restarts = inject != nullptr ? std::holds_alternative<nemesis::Upgrade>(inject->fault)
+                                          : std::holds_alternative<script::Rebuild>(step.action) ||
+                                                std::holds_alternative<script::MoveMember>(step.action);
+  return restarts ? 2 * nodes * (stop + target.ready_within) : script::Duration(0);
+}
+
 }  // namespace
 
 RunLimits limits_of(const Test& test) {
@@ -29,7 +42,14 @@ RunLimits limits_of(const Test& test) {
   RunLimits limits{
       .timeout = plan.duration + plan.recovery_within + 2 * plan.check_time_limit + std::chrono::minutes(2),
       .uses_hosts = !plan.hosts.empty()};
-  if (test.policy.is_schedule) return limits;  // it lies within the duration
+  script::Duration longest_restart{0}, all_restarts{0};
+  for (const script::Step& step : test.script.steps) {
+    const script::Duration time = restart_time(step, test.target.target, plan.nodes);
+    longest_restart = std::max(longest_restart, time);
+    all_restarts += time;
+  }
+  limits.timeout += test.policy.is_schedule ? longest_restart : all_restarts;
+  if (test.policy.is_schedule) return limits;  // the rest lies within the duration
   limits.timeout += 4 * command_time_limit(test.target.target);
   // Any step may also wait for the cluster, with a default timeout.
   for (const script::Step& step : test.script.steps) limits.timeout += explicit_time(step) + plan.recovery_within;

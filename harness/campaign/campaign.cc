@@ -107,7 +107,7 @@ void describe_plan_entry(Keys& keys, const fs::path& configs, int depth, std::ve
   const Given scenario =
       keys.add("scenario", a_string(),
                "Name or path of a [scenario](scenario.md); `all` for every shipped scenario; `random`, `theme`, "
-               "`storm` or `storage` for generated scenarios; `growth` for the search for [resource "
+               "`storm`, `storage` or `operations` for generated scenarios; `growth` for the search for [resource "
                "leaks](shipped-scenarios.md#growth-scenarios); `sweep` or `images` for the next run of a "
                "[sweep](../guides/sweeps.md#campaigns), without or with crash images");
   const Given campaign = keys.add("campaign", a_string(),

@@ -80,6 +80,11 @@ struct ScriptSurvey {
       traits.insert("promotions during faults");
     traits.insert(change.kind == script::ChangeMember::Kind::remove ? "removed members" : "added members");
   }
+  void add(const script::MoveMember&) { traits.insert("moved members"); }
+  void add(const script::Rebuild& rebuild) {
+    is_disturbed = false;
+    traits.insert(rebuild.from_backup ? "restores" : "forced recoveries");
+  }
   void add(const script::CompareState&) { traits.insert("same-state steps"); }
   void add(const script::Await& await) {
     if (const auto* elapsed = std::get_if<script::Elapsed>(&await.what)) sleep += elapsed->duration;
@@ -109,8 +114,7 @@ RunProfile profile_of(const script::Script& script, const std::string& plan, con
   for (const auto& [knob, choice] : settings.knobs) survey.traits.insert(fmt::format("the knob {}: {}", knob, choice));
 
   const auto nodes = static_cast<std::uint64_t>(settings.nodes) + static_cast<std::uint64_t>(settings.spares);
-  const bool measures_resources = std::ranges::any_of(
-      script.steps, [](const script::Step& step) { return std::holds_alternative<script::Resources>(step.action); });
+  const bool measures_resources = script::has_step<script::Resources>(script);
   // Such a script repeats its cycle until the measurements are stable, so its steps understate its length.
   if (measures_resources) length = std::max<script::Duration>(length, long_run);
   RunProfile profile{

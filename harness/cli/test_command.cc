@@ -292,12 +292,13 @@ Action declare_run(CLI::App& app) {
 Action declare_scenario(CLI::App& app) {
   auto flags = std::make_shared<TestFlags>();
   auto names = std::make_shared<std::vector<std::string>>();
-  app.add_option("NAME", *names,
-                 "Shipped scenario names or file paths; or `all` (run every shipped scenario), `list` (list them), "
-                 "`random` (generate a scenario from the seed), "
-                 "`theme` (generate a short race), `storm` (generate dense, overlapping faults), `storage` (generate "
-                 "many crashes during work on files), "
-                 "`growth` (repeat random faults and look for resource leaks)")
+  app.add_option(
+         "NAME", *names,
+         "Shipped scenario names or file paths; or `all` (run every shipped scenario), `list` (list them), "
+         "`random` (generate a scenario from the seed), "
+         "`theme` (generate a short race), `storm` (generate dense, overlapping faults), `storage` (generate "
+         "many crashes during work on files), `operations` (generate a backup, recovery or other task of an operator), "
+         "`growth` (repeat random faults and look for resource leaks)")
       ->required();
   add_test_flags(app, *flags);
   app.add_option("--known", flags->known, "File of known failures, which neither stop a run nor change the exit code")

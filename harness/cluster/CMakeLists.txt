@@ -11,11 +11,12 @@ harness_library(cluster
     leader/leader_inference.cc leader/leader_tracker.cc leader/packet_classifier.cc leader/peer_capture.cc
     groups/group_list.cc groups/group_watch.cc groups/supervisor.cc
     nodes/bring_up.cc nodes/cluster_access.cc nodes/expected_exits.cc nodes/launch.cc nodes/node_changes.cc
+    nodes/node_operations.cc
     nodes/node_clocks.cc nodes/node_description.cc nodes/node_ends.cc nodes/node_log.cc nodes/node_probes.cc nodes/node_processes.cc
     nodes/node_starts.cc nodes/opened_files.cc nodes/output_pipes.cc nodes/process_table.cc nodes/setup_steps.cc nodes/start_log.cc
     probes/cluster_observer.cc probes/node_probe.cc probes/packet_recorder.cc probes/probe_cache.cc
     probes/probe_result.cc probes/reported_status.cc probes/resource_usage.cc probes/run_sampler.cc
-    probes/target_actions.cc probes/target_control.cc probes/traffic_capture.cc
+    probes/target_actions.cc probes/target_control.cc probes/target_operations.cc probes/traffic_capture.cc
     protocols/command_connection.cc protocols/grpc_connection.cc protocols/resp.cc protocols/stream_connection.cc
     sandbox/init.cc sandbox/isolation.cc sandbox/network.cc sandbox/private_home.cc sandbox/probe.cc sandbox/refusal.cc
     sandbox/root_filesystem.cc sandbox/sandbox.cc sandbox/shared_loopback.cc

@@ -400,7 +400,8 @@ void ClusterSession::node_exited(const NodeExit& exit) {
   }
   if (exit.expected) return;
   lost_a_node_ = true;
-  say(fmt::format("{} exited unexpectedly: {}", exit.node, exit.status));
+  say(exit.was_overdue ? exit.node + " exceeded `stops-within`, and was killed"
+                       : fmt::format("{} exited unexpectedly: {}", exit.node, exit.status));
   for (const std::string& line : exit.last_lines) os::log_to_file(os::LogLevel::warning, exit.node + " | " + line);
 }
 

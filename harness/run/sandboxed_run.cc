@@ -35,13 +35,16 @@ RunIntent intent_of_test(const Test& test) {
     if (change != nullptr && change->expect != script::Expect::failed && script.is_search())
       kinds.insert(nemesis::kind_of(nemesis::Membership{}));
   }
+  const auto step_down =
+      script.arguments.empty() ? step_down_limit(test.target.target, script.settings.knobs) : std::nullopt;
   const bool has_clients = sends_requests(test.target.target);
   return {{kinds.begin(), kinds.end()},
           script.has_load && has_clients,
           !script.is_search(),
           test.policy.checks_steps,
           has_clients ? test.policy.min_operations : 0,
-          /*has_final_write=*/true};
+          /*has_final_write=*/true,
+          step_down.value_or(std::chrono::nanoseconds(0))};
 }
 
 // Everything that happens inside the sandbox.

@@ -4,7 +4,7 @@ harness_library(spec
     generate/best_addition.cc generate/builder.cc generate/from_plan.cc generate/growth_script.cc
     generate/profile.cc generate/random_script.cc generate/run_source.cc
     generate/episodes/alternating_majorities.cc generate/episodes/grammar.cc generate/episodes/short_scripts.cc
-    generate/episodes/storage.cc generate/episodes/storm.cc generate/episodes/themes.cc
+    generate/episodes/operations.cc generate/episodes/storage.cc generate/episodes/storm.cc generate/episodes/themes.cc
     generate/model/cluster_model.cc generate/model/faults.cc generate/model/membership.cc generate/model/oracles.cc
     generate/model/requests.cc
     generate/disturbance.cc generate/point_classes.cc generate/swept_script.cc
@@ -18,6 +18,7 @@ harness_library(spec
     script/step_syntax.cc
     target/capabilities.cc target/access_section.cc target/capture_section.cc target/client_abilities.cc
     target/image_section.cc target/limits_section.cc target/loopback_section.cc target/members_section.cc
+    target/operations_section.cc
     target/pace.cc target/probe_section.cc target/protocol.cc target/raft_events_section.cc
     target/actions_section.cc target/roles.cc target/roles_section.cc
     target/responses_section.cc target/status_section.cc target/test_section.cc

@@ -2,6 +2,7 @@
 harness_library(verdict
   SOURCES
     check_run.cc exercise_check.cc failure_evidence.cc growth_check.cc log_finding.cc obligations.cc online_check.cc
+    step_down_check.cc
     outside_files.cc register_anomalies.cc run_checks.cc run_coverage.cc sanitizer_finding.cc sdk_finding.cc stage_findings.cc
     command_check.cc decide.cc describe_decision.cc driver_history.cc excuses.cc
     diagnosis/broken_guarantee.cc diagnosis/causality.cc diagnosis/clues.cc diagnosis/contrast.cc
@@ -17,6 +18,7 @@ harness_library(verdict
 ordeal_test(harness_verdict_test PART_OF harness_test
   SOURCES
     check_run_test.cc growth_check_test.cc obligations_test.cc online_check_test.cc outside_files_test.cc
+    step_down_check_test.cc
     decide_test.cc register_anomalies_test.cc
     raft_finding_test.cc sanitizer_finding_test.cc sdk_finding_test.cc stage_findings_test.cc
     diagnosis/causality_test.cc diagnosis/clues_test.cc diagnosis/contrast_test.cc diagnosis/fingerprint_test.cc

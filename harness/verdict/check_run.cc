@@ -43,6 +43,7 @@
 #include "harness/verdict/run_coverage.h"
 #include "harness/verdict/sanitizer_finding.h"
 #include "harness/verdict/sdk_finding.h"
+#include "harness/verdict/step_down_check.h"
 #include "nemesis/plan/voting_group.h"
 
 namespace ordeal::harness {
@@ -288,6 +289,7 @@ class FinalCheck {
     if (event.process != checker::nemesis_process) return;
     has_group_status_ |= event.f == checker::group_status_observation;
     growth_.observe(event);
+    step_down_.observe(event);
     declared_exits_.observe(event);
     commands_.observe(event);
     count_failpoint_hits(event, failpoint_hits_);
@@ -452,7 +454,9 @@ class FinalCheck {
         return add(check_completeness(plan_, stages_));
       case CheckKind::steps: {
         std::string failed;  // the last counts, since it ended the scenario
-        for (const ExecutedStep& step : stages_.steps) failed = step.result == StepResult::failed ? step.text : failed;
+        for (const ExecutedStep& step : stages_.steps) {
+          if (step.result == StepResult::failed) failed = step.anomaly.empty() ? step.text : step.anomaly;
+        }
         const Finding finding = check_steps(stages_);
         return add(finding, violations_in(finding, {{failed}}));
       }
@@ -479,6 +483,11 @@ class FinalCheck {
       case CheckKind::growth:
         if (growth_.samples() == 0) return;
         return add(growth_.finding({}), violations_in(growth_.finding({}), growth_.anomalies()));
+      case CheckKind::step_down: {
+        const std::optional<Finding> finding = step_down_.finding(stages_.intent->steps_down_within);
+        return add(finding,
+                   finding ? violations_in(*finding, {{"late", "", step_down_.longest()}}) : std::vector<Violation>());
+      }
       case CheckKind::steady_leader:
         return add(judge_steady_leader(is_enabled(CheckKind::steady_leader), steady_leader_.judged()));
       case CheckKind::exercised:
@@ -531,6 +540,7 @@ class FinalCheck {
   OfLoad<checker::SteadyLeaderCheck> steady_leader_;
   OfLoad<checker::Coverage> coverage_;
   GrowthCheck growth_{input_.target.growth};
+  StepDownCheck step_down_{group_.voters()};
   OutsideFiles outside_files_;
   CommandCheck commands_;
   std::optional<std::chrono::nanoseconds> last_success_;  // in the drivers' history

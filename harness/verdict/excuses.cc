@@ -55,6 +55,18 @@ std::vector<Excuse> excuses_of(const Plan& plan, const Target& target, const Run
     if (!excuse.messages.empty()) excuses.push_back(excuse);
   }
   for (const NodeExit& exit : stages.exits) {
+    if (!exit.was_overdue) continue;
+    const checker::Interval wait{exit.time - target.stops_within.value_or(exit.time), exit.time};
+    const auto overloaded = std::ranges::count_if(stages.overloaded_at, [&](auto time) { return wait.contains(time); });
+    const bool was_hindered = stages.hindered_stops.contains(exit.time);
+    if (!was_hindered && !Overload{static_cast<int>(overloaded), {}}.explains_failure_in(wait.to - wait.from)) continue;
+    excuses.push_back({.reason = was_hindered ? "another fault affected that node" : "the machine was overloaded",
+                       .verdict = Verdict::not_exercised,
+                       .interval = {exit.time, exit.time},
+                       .checks = {exits},
+                       .nodes = {exit.node}});
+  }
+  for (const NodeExit& exit : stages.exits) {
     if (!exit.may_be_removed) continue;
     excuses.push_back(
         {.reason = "a request to remove that node had no response, and a removed server may refuse to start",
@@ -72,8 +84,9 @@ std::vector<Excuse> excuses_of(const Plan& plan, const Target& target, const Run
         excuse_of_everything("the signal that interrupted the run also terminated nodes", *stages.nodes_signalled));
   // Heartbeats that cross a partition can keep a correct cluster waiting for an unreachable node.
   if (stages.udp_passed && stages.first_network_fault) {
-    excuses.push_back(excuse_of_outages(udp_passes_faults, *stages.first_network_fault,
-                                        {liveness, availability, convergence, steps, read_back, final_write}));
+    excuses.push_back(
+        excuse_of_outages(udp_passes_faults, *stages.first_network_fault,
+                          {liveness, availability, convergence, steps, read_back, final_write, step_down}));
   }
   return excuses;
 }

@@ -101,6 +101,14 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
     missing.push_back({fmt::format("a power failure could not discard all unsynced writes ({:.400})", weakened->note),
                        weakened->missed_nodes});
   }
+  if (const auto partial = std::ranges::find(faults, true, &FaultSpan::spared_nodes); partial != faults.end())
+    missing.push_back({fmt::format("an upgrade did not replace all of its nodes ({:.400})", partial->note)});
+  if (const auto killed = std::ranges::count(faults, true, &FaultSpan::needed_kill); killed > 0) {
+    missing.push_back({fmt::format("{} needed SIGKILL, so the end of the shutdown was not tested; set `stops-within` "
+                                   "in the target file to wait longer",
+                                   counted(static_cast<std::uint64_t>(killed), "stop")),
+                       false});
+  }
   if (!unhealed_.empty()) missing.push_back({"the cluster was not required to serve afterwards: " + unhealed_, false});
   if (!stages_.intent) return missing;
   for (const auto& [kind, attempts] : kinds) {

@@ -54,7 +54,9 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
                                      : "the version of ordeal that recorded this run did not collect the evidence";
   const std::string decided = stages.failed_early ? "the run had already failed" : "";
   if (!stages.ended || stages.interrupted) require(complete, {});
-  if (intent.checks_steps) require(steps, {});
+  // A plan has no steps of its own, but undoing its membership faults can fail like one.
+  const auto failed_restore = std::ranges::find(stages.steps, membership_restore_step, &ExecutedStep::text);
+  if (intent.checks_steps || failed_restore != stages.steps.end()) require(steps, {});
   const std::string no_clients = target.test ? "ordeal sends no operations beside test commands" : "";
   if (!target.test || !target.test->history)
     obligations.push_back({operations, "operations", target.test ? "the target does not define `test.history`" : ""});
@@ -71,6 +73,7 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
   require(log_alarms, {unlisted(log_alarms)});
   require(exits, {});
   require(growth, {});
+  if (intent.steps_down_within.count() > 0) require(step_down, {});
   if (unlisted(steady_leader).empty() || !intent.checks_steps) require(steady_leader, {});
   require(exercised, {intent.min_operations == 0 || stages.is_calibration(plan) ? unrecorded : ""});
   const bool has_loss = stages.read_back && stages.read_back->is_loss;

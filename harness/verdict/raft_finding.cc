@@ -53,6 +53,7 @@ class RaftLogReader {
 
   void read(std::string_view text) {
     ++number_;
+    if (was_rearranged_) return;
     if (text.starts_with(harness_mark)) return read_mark(text.substr(harness_mark.size()));
     if (!has_server_) return;
     if (doubtful_) accept(*doubtful_);
@@ -67,6 +68,7 @@ class RaftLogReader {
   bool has_server() const { return has_server_; }
   std::uint64_t lines() const { return number_; }
   bool was_trimmed() const { return was_trimmed_; }
+  bool was_rearranged() const { return was_rearranged_; }
   const std::optional<RaftLine>& first_malformed() const { return malformed_; }
 
  private:
@@ -79,7 +81,9 @@ class RaftLogReader {
       });
       has_server_ = true;
     }
+    was_rearranged_ = mark.starts_with(rearranged_mark);
     if (!has_server_) return;
+    if (was_rearranged_) skip_rest();
     was_trimmed_ |= mark.starts_with("dropped ");
     if (was_cut || mark.starts_with("dropped ")) skip_events();
     if (mark.starts_with(starting_mark)) marks_.emplace_back(&checker::RaftCheck::restart);
@@ -100,6 +104,7 @@ class RaftLogReader {
   std::map<std::string, std::size_t> marks_seen_;
   std::uint64_t number_ = 0;
   bool has_server_ = false, was_trimmed_ = false;
+  bool was_rearranged_ = false;  // the later events belong to another cluster, or continue another node's log
   std::optional<RaftLine> doubtful_, malformed_;
 };
 
@@ -159,6 +164,9 @@ class RaftEventLogs {
     if (const std::optional<RaftLine>& line = reader.first_malformed(); line && incomplete_.empty())
       incomplete_ = fmt::format("{}:{}: malformed Raft event: {}", log_of(node), line->event.line,
                                 elided(printable(line->error), 200));
+    const std::string unchecked = "the events after the first restore, recovery or move were not checked";
+    if (reader.was_rearranged() && std::ranges::count(finding_.not_checked, unchecked) == 0)
+      finding_.not_checked.push_back(unchecked);
     if (reader.was_trimmed())
       finding_.not_checked.push_back(log_of(node) + " exceeded its size limit, so some events were dropped");
   }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checker/pipeline/check_kind.h"
+#include "checker/status/affected.h"
 #include "harness/record/events/crash_report.h"
 #include "harness/record/logs/crash_signature.h"
 #include "harness/text/quantities.h"
@@ -58,6 +59,8 @@ Finding finding_of_crash(const NodeExit& exit) {
                              ? fmt::format("{} exited unexpectedly after {}: {}", exit.node, time, crash_text(exit))
                              : fmt::format("{} exited after {} with the declared message \"{}\": {}", exit.node, time,
                                            exit.declared_message, crash_text(exit));
+  if (exit.was_overdue)
+    sentence = fmt::format("{} did not shut down within `stops-within`, and was killed after {}", exit.node, time);
   if (crash_report(exit).cause.empty() && !exit.last_lines.empty())
     sentence += fmt::format("; its last line was: {:.200}", exit.last_lines.back());
   Finding finding{check_name(CheckKind::exits), Verdict::unavailable, sentence, {sentence}};
@@ -85,6 +88,7 @@ void RunStages::observe(const Event& event) {
     Overload& overload = load_ended ? overload_after_load : overload_under_load;
     ++overload.seconds;
     ++overload_in_step_.seconds;
+    overloaded_at.push_back(event.time);
     if (strain->wait >= overload.worst.wait) overload.worst = *strain;
   }
   if (auto recovery = recovery_of(event)) recoveries.push_back(std::move(*recovery));
@@ -93,7 +97,15 @@ void RunStages::observe(const Event& event) {
   if (event.f == failed_assertion_event) failed_assertions.insert(event.value.text_at("place"));
   if (auto writes = final_writes_of(event)) final_writes = std::move(writes);
   if (auto member = member_progress_of(event)) members.push_back(std::move(*member));
+  if (auto fault = checker::affected_by(event)) {
+    affected_nodes_.erase(fault->fault);
+    // A stop ends the node's pause and its starvation.
+    if (!fault->nodes.empty() && event.f != nemesis::Pause::name && event.f != nemesis::Starve::name)
+      affected_nodes_[fault->fault] = std::move(fault->nodes);
+  }
   if (auto exit = exit_of(event)) {
+    const auto affects_it = [&](const auto& fault) { return std::ranges::count(fault.second, exit->node) > 0; };
+    if (exit->was_overdue && std::ranges::any_of(affected_nodes_, affects_it)) hindered_stops.insert(exit->time);
     exits.push_back(std::move(*exit));
     excuse_signalled_nodes();
   }
@@ -254,6 +266,7 @@ std::vector<Violation> crashes_among(const std::vector<NodeExit>& exits, const R
     }
     Violation& crash = crashes.emplace_back(violation_in(finding_of_crash(exit)));
     crash.anomaly = exit.declared_message.empty() ? crash_anomaly(exit) : line_signature(exit.declared_message);
+    if (exit.was_overdue) crash.anomaly = "slow-shutdown";
     crash.node = exit.node;
     crash.interval = {exit.time, exit.time};
     crash.time = exit.time;

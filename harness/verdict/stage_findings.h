@@ -69,10 +69,14 @@ class RunStages {
   std::map<std::string, std::chrono::nanoseconds> damaged;  // when the nemesis first damaged the files of a node
   // From this moment on the target may lose data, because a majority held damaged files, or a node was wiped.
   std::optional<DamagedFiles> loss_permitted;
+  std::vector<std::chrono::nanoseconds> overloaded_at;  // the end of each such second
+  // The times of overdue exits at which another fault affected that node, and may have slowed it down.
+  std::set<std::chrono::nanoseconds> hindered_stops;
 
  private:
   void excuse_signalled_nodes();
 
+  std::map<std::int64_t, std::vector<std::string>> affected_nodes_;  // by fault
   Overload overload_in_step_;
   std::chrono::nanoseconds step_began_{0};
 };

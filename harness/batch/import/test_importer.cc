@@ -5,12 +5,29 @@
 #include <random>
 
 #include "harness/batch/import/target_binary.h"
+#include "harness/cluster/builds/find_binary.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/schema/input_file.h"
 #include "harness/spec/schema/shell_word.h"
 #include "harness/spec/schema/units.h"
+#include "harness/spec/target/capabilities.h"
+#include "os/log.h"
 
 namespace ordeal::harness {
+namespace {
+
+// A system's tools often come in a package of their own. Without them, all other tests can still run.
+std::set<std::string> missing_programs(const Target& target, const std::filesystem::path& binary) {
+  std::set<std::string> programs = programs_run_by(target.backup.value_or(BackupSpec()));
+  programs.merge(programs_run_by(target.recover.value_or(RebuildSpec())));
+  std::erase_if(programs, [&](const std::string& name) {
+    const bool is_resolved_later = target.image || name == target.binary || name.find("${") != std::string::npos;
+    return is_resolved_later || find_binary(name, binary.parent_path());
+  });
+  return programs;
+}
+
+}  // namespace
 
 Test TestImporter::load(const TestRequest& request) {
   Test test = request.format == TestFormat::plan ? load_from_plan(request) : load_from_scenario(request);
@@ -32,6 +49,10 @@ TestImporter::Subject& TestImporter::subject(const std::string& target, const st
   if (is_new || (may_measure && !known.was_measured && known.calibration.empty()))
     known.calibration = calibrator_.apply(known.target, known.build, may_measure, hosts);
   known.was_measured |= may_measure;
+  known.target.target.missing_programs = missing_programs(known.target.target, known.build);
+  for (const std::string& program : is_new ? known.target.target.missing_programs : std::set<std::string>())
+    os::log_info("{} was not found, so `backup` or `recover` of {} cannot be tested", program,
+                 known.target.target.name);
   return known;
 }
 

@@ -11,6 +11,7 @@
 #include "harness/cluster/clients/watch_response.h"
 #include "harness/cluster/clients/wire_value.h"
 #include "harness/transport/base64.h"
+#include "workloads/lease.h"
 
 namespace ordeal::harness {
 namespace {
@@ -84,8 +85,21 @@ std::string etcd_transaction(const List& accesses, std::uint64_t bytes) {
   return fmt::format(R"({{"compare":[],"success":[{}]}})", fmt::join(operations, ","));
 }
 
+HttpRequest etcd_lease_request(const Operation& operation) {
+  if (operation.f == "grant")
+    return {"POST", "/v3/lease/grant", fmt::format(R"({{"TTL":{}}})", to_string(*operation.value.find("ttl")))};
+  const std::string id = unquoted(*operation.value.find("lease"));
+  if (operation.f == "attach") {
+    return {"POST", "/v3/kv/put",
+            fmt::format(R"({{"key":"{}","value":"{}","lease":"{}"}})", to_base64(operation.key), encoded(1, 0), id)};
+  }
+  return {"POST", operation.f == "renew" ? "/v3/lease/keepalive" : "/v3/lease/revoke",
+          fmt::format(R"({{"ID":"{}"}})", id)};
+}
+
 HttpRequest etcd_request(const Operation& operation, bool serializable, std::uint64_t bytes) {
   const auto txn = [](std::string body) { return HttpRequest{"POST", "/v3/kv/txn", std::move(body)}; };
+  if (workloads::is_lease_request(operation.f)) return etcd_lease_request(operation);
   const List* items = operation.value.get_if<List>();
   if (operation.f == "txn") return txn(etcd_transaction(*items, bytes));
   if (operation.f == "cas") return txn(etcd_cas(List{Value(List{operation.key, items->at(0), items->at(1)})}, bytes));

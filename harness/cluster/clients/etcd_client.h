@@ -11,6 +11,8 @@
 //   change /v3/kv/txn    {"success":[put K, V; delete L]}                            the revision that it made
 //   watch  /v3/watch     {"create_request":{all keys, "start_revision":N}}           a stream (watch_response.h)
 //
+//   grant, renew, revoke   /v3/lease/grant, keepalive and revoke; attach is a put with the lease
+//
 // Any node of etcd answers linearizable reads, so they are also used as reads at followers. Operations on sets are made
 // of these requests (key_value_client.h). etcd_response.h explains the answers.
 

@@ -28,7 +28,7 @@ struct Known {
 constexpr std::string_view prefix = "etcdserver: ";
 constexpr std::size_t longest_name = 100;  // for an error that is not in the table
 
-constexpr std::array<Known, 17> known_errors{{
+constexpr std::array<Known, 18> known_errors{{
     {"no leader", "no-leader", true},
     {"too many requests", "too-many-requests", true},
     {"not capable", "not-capable", true},
@@ -38,6 +38,7 @@ constexpr std::array<Known, 17> known_errors{{
     {"duplicate key given in txn request", "bad-request", true},
     {"request is too large", "bad-request", true},
     {"mvcc: required revision has been compacted", "compacted", true},
+    {"requested lease not found", "lease-expired", true},
     {"raft proposal dropped", "dropped", true},
     {"request timed out", "etcd-timeout", false},
     {"request timed out, possibly due to previous leader failure", "etcd-timeout-leader-failure", false},
@@ -74,9 +75,15 @@ std::optional<Value> value_in_range(const json::value& response, const std::stri
 
 // The value of the operation if it is ok; nullopt: the body lacks what a response to this operation must contain.
 std::optional<Value> etcd_result(const Operation& operation, const json::value& body) {
+  if (operation.f == "renew")
+    return field_of(body, "result") != nullptr ? std::optional(operation.value) : std::nullopt;
   const auto revision = parse_decimal<std::int64_t>(string_field(body, "/header/revision").value_or(""));
   if (!revision) return std::nullopt;
   if (operation.f == "read") return value_read(body, operation.key);
+  if (operation.f == "grant") {
+    const auto id = string_field(body, "ID");
+    return id ? std::optional(Value(std::string(*id))) : std::nullopt;
+  }
   if (operation.f == "txn") return with_values_read(operation.value, field_of(body, "responses"), value_in_range);
   return operation.f == "change" ? Value(*revision) : operation.value;
 }
@@ -103,6 +110,8 @@ Outcome etcd_outcome(const Operation& operation, const HttpResult& answer, Revis
   }
   const EtcdError error = etcd_error(std::string(string_field(body, "message").value_or("")));
   Outcome outcome = classify_response(operation, answer, etcd_result(operation, body), error.definite, error.name);
+  if (outcome.type == EventType::ok && operation.f == "renew" && field_of(body, "/result/TTL") == nullptr)
+    return {EventType::fail, operation.value, "lease-expired"};
   if (outcome.type != EventType::ok || operation_kind(operation.f) != OperationKind::cas) return outcome;
   const json::value* succeeded = field_of(body, "succeeded");  // etcd omits it if it is false
   if (succeeded == nullptr || *succeeded != json::value(true)) return {EventType::fail, operation.value, "mismatch"};

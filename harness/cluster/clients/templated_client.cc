@@ -18,6 +18,7 @@
 #include "harness/transport/base64.h"
 #include "harness/transport/http_connection.h"
 #include "harness/transport/url.h"
+#include "workloads/lease.h"
 
 namespace ordeal::harness {
 namespace {
@@ -105,7 +106,7 @@ std::string request_text(const ClientOptions& options, const ProtocolRequest& re
 
 struct TemplatedClient::Values {
   const ClientOptions& options;
-  std::string key{}, value{}, expected{}, version{};
+  std::string key{}, value{}, expected{}, version{}, ttl{}, lease{};
   bool follows_ask = false;
 
   // `name` is one of those that templates_section.cc allows.
@@ -117,6 +118,8 @@ struct TemplatedClient::Values {
     if (name == "value") return value;
     if (name == "expected") return expected;
     if (name == "version") return version;
+    if (name == "ttl") return ttl;
+    if (name == "lease") return lease;
     return client_variable(name, options);
   }
 
@@ -179,6 +182,14 @@ boost::asio::awaitable<Outcome> TemplatedClient::request(const Operation& operat
   const OperationTemplate* chosen = &templates_.write;
   if (operation.f == "read") {
     chosen = &templates_.reads.at(options_.read_mode);
+  } else if (operation.f == "grant") {
+    values.ttl = to_string(*operation.value.find("ttl"));
+    const Operation like_read{"read", operation.key, Nil{}};  // it returns a value, and leaves no key behind
+    co_return co_await send(like_read, templates_.leases.at(operation.f), values, timeout);
+  } else if (workloads::is_lease_request(operation.f)) {
+    chosen = &templates_.leases.at(operation.f);
+    values.lease = unquoted(*operation.value.find("lease"));
+    values.value = "1";
   } else if (operation.f == "cas") {
     const List& pair = pair_of(operation);
     const std::optional<OperationTemplate>& cas = pair[0].is_nil() ? templates_.cas_absent : templates_.cas;

@@ -26,9 +26,6 @@ namespace {
 using nemesis::Evidence;
 using nemesis::Node;
 
-// How long a node may take to prove ready. Short, since its agent has waited for that already.
-constexpr std::chrono::seconds ready_bound{1};
-
 // The links to the node, and its link to the clients.
 nemesis::Grudge links_at(const nemesis::Grudge& links, const Node& node) {
   nemesis::Grudge share;
@@ -127,24 +124,17 @@ class HostInjector final : public nemesis::Injector {
     return findings.evidence();
   }
 
-  // Each agent waits until its own node is ready again, but only the harness can stop the roll if it is not.
+  // Each agent responds when its own node is ready again.
   Evidence roll(std::uint64_t id, const nemesis::Fault& fault, const nemesis::Aim& aim, Struck& struck) {
     std::vector<Node> order(aim.nodes.begin(), aim.nodes.end());
     nemesis::Draw(aim.draw).shuffle(order);
     Answers answers;
-    bool ready = true;
     for (const Node& node : order) {
       struck.nodes.push_back(node);
       answers.emplace_back(node, ask_to_inject(id, fault, share_of(aim, node), node));
       answers.back().second.wait();
-      ready = nodes_.processes(node).empty() || !nodes_.why_not_ready(node, ready_bound);
-      if (!ready) break;
     }
-    nemesis::Findings findings(sum_of(answers));
-    if (!ready && answers.size() < order.size()) {
-      findings.note(fmt::format("the rolling upgrade stopped after {} of {} nodes", answers.size(), order.size()));
-    }
-    return findings.evidence();
+    return sum_of(answers);
   }
 
   boost::json::array damaged_nodes() const {

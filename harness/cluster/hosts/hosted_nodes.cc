@@ -289,7 +289,8 @@ void HostedNodes::hear(const nemesis::Node& node, const Frame& event) {
                    .status = event.text("status"),
                    .last_lines = event.strings("last_lines"),
                    .declared_message = event.text("declared"),
-                   .may_be_removed = event.number("may_be_removed") > 0});
+                   .may_be_removed = event.number("may_be_removed") > 0,
+                   .was_overdue = event.number("was_overdue") > 0});
 }
 
 // Appends a part of a file; the parts arrive in their order.

@@ -79,4 +79,10 @@ void bring_up(NodeProcesses& cluster, const Target& target) {
   if (!target.roles.empty()) cluster.watch_groups();
 }
 
+void bring_up_again(NodeProcesses& cluster, const Target& target) {
+  start_in_order(cluster, target);
+  cluster.await_ready(target.ready_within);
+  do_steps(cluster, target.setup, SetupStep::When::all_ready);
+}
+
 }  // namespace ordeal::harness

@@ -68,11 +68,8 @@ void NodeProcesses::start_anew(const nemesis::Node& name, int number, const neme
     std::stable_partition(members.begin(), members.end(),
                           [&](const NodeVariables& member) { return member.node == first; });
     set_members(node.variables, target_, members);
-    node.joined = true;
-    node.joining = true;
-    node.removals = 0;
-    node.is_removed = false;
-    node.spare = false;
+    node.become_member();
+    node.joined = node.joining = true;
   }
   observer_->set_probes(probes_of(name));
   launch_one(node);

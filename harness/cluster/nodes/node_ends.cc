@@ -74,9 +74,13 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
     // limit, because a crash handler or a core dump can take seconds.
     exit.expected |= WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGABRT && node.may_abort;
     if (node.has_halted && exit.expected) exit.status = "halted";  // The signal was not the node's doing.
+    // A node that a disk fault has affected need not shut down properly.
+    exit.was_overdue = node.is_overdue && !node.may_abort && !node.is_damaged && !os::is_crash(wait_status);
   }
+  if (exit.was_overdue) exit.expected = may_be_removed = false;
   if (exit.expected && has_panicked(node, exit.status)) exit.expected = false;
-  const bool may_be_intended = !exit.expected && (!os::is_crash(wait_status) || WTERMSIG(wait_status) == SIGABRT);
+  const bool may_be_intended =
+      !exit.expected && !exit.was_overdue && (!os::is_crash(wait_status) || WTERMSIG(wait_status) == SIGABRT);
   if (const auto crash = may_be_intended ? expected_crash(node) : std::nullopt) {
     exit.last_lines = {crash->line};
     const std::lock_guard lock(mutex_);
@@ -139,6 +143,16 @@ void NodeProcesses::expect_exit(const nemesis::Node& name) {
   const std::lock_guard lock(mutex_);
   const bool lives = node.starting || (node.running && !os::has_ended(node.session));
   if (lives && !std::exchange(node.exit_wanted, true)) node.before_stop = end;  // otherwise it has ended by itself
+}
+
+void NodeProcesses::blame_slow_stop(const nemesis::Node& name) {
+  Node& node = at(name);
+  const std::lock_guard lock(mutex_);
+  node.is_overdue = true;
+}
+
+std::optional<milliseconds> NodeProcesses::stops_within() const {
+  return target_.stops_within ? std::optional(std::chrono::ceil<milliseconds>(*target_.stops_within)) : std::nullopt;
 }
 
 std::optional<os::ExitStatus> NodeProcesses::await_exit(const nemesis::Node& name, milliseconds within) {

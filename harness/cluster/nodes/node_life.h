@@ -36,6 +36,10 @@ struct NodeProcesses::Node {
   const std::string& name() const { return description.sandbox.name; }
   // Listens for the system calls of the next life. Returns the socket for launch(), or -1.
   int intercept_calls(bool for_clocks, bool with_reads);
+  void become_member() {  // the caller must hold mutex_
+    spare = joining = is_removed = false;
+    removals = 0;
+  }
 
   const NodeDescription& description;
   NodeLog log;
@@ -60,7 +64,9 @@ struct NodeProcesses::Node {
   bool running = false;
   bool elsewhere = false;  // `session` is a process of another machine
   bool exit_wanted = false;
-  NodeLog::Position before_stop{};  // the end of the output when `exit_wanted` was set
+  bool is_overdue = false;                    // it was asked to stop, and has exceeded the target's limit
+  std::vector<std::string> arguments_once{};  // for the next start
+  NodeLog::Position before_stop{};            // the end of the output when `exit_wanted` was set
   // Why it may end by itself without being blamed.
   bool may_abort = false;  // in response to a disk error, until it has survived that
   bool is_damaged = false;

@@ -127,6 +127,10 @@ std::vector<NodeProcesses::Unready> NodeProcesses::unready(std::chrono::nanoseco
   return exited.empty() ? late : exited;
 }
 
+milliseconds NodeProcesses::ready_within() const {
+  return std::chrono::ceil<milliseconds>(target_.ready_within);
+}
+
 std::optional<std::string> NodeProcesses::why_not_ready(const nemesis::Node& node, milliseconds within) {
   const std::vector<Unready> late = unready(within, {node});
   return late.empty() ? std::nullopt : std::optional(late.front().why);

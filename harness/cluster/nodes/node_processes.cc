@@ -28,8 +28,9 @@ void make_folders(const std::vector<NodeDescription>& nodes) {
 // Adds the files that ordeal itself asks a node to write.
 std::vector<std::string> ignored_outside_files(const Target& target, const std::string& node) {
   std::vector<std::string> patterns = target.ignored_outside;
-  patterns.insert(patterns.end(), {standard_output, standard_error, "antithesis-*.jsonl", "sdk.jsonl", "sdk-*.jsonl",
-                                   fmt::format("*/{}/{}/*", coverage_directory, node)});
+  patterns.insert(patterns.end(),
+                  {standard_output, standard_error, "antithesis-*.jsonl", "sdk.jsonl", "sdk-*.jsonl",
+                   fmt::format("{}*", backup_file), fmt::format("*/{}/{}/*", coverage_directory, node)});
   return patterns;
 }
 

@@ -125,6 +125,15 @@ class NodeProcesses : public nemesis::Cluster {
                           const nemesis::Node& first);
   // Makes it a spare, and kills it unless it also serves other roles or groups.
   virtual void retire(const nemesis::Node& node);
+  // Like retire(), but with the stop signal first. True: the node was running, and needed no SIGKILL.
+  bool stop_and_retire(const nemesis::Node& node);
+  // For a cluster whose nodes are all retired. These make the first nodes members again, with empty data directories,
+  // or else one node the only member. They start nothing.
+  void prepare_restore(bool repeats_setup);
+  void prepare_recovery(const nemesis::Node& survivor);
+  void add_arguments_once(const nemesis::Node& node, const std::vector<std::string>& arguments);  // for its next start
+  void write_files(const nemesis::Node& node, const std::vector<NodeFile>& files) const;          // throws ClusterError
+  void move_server(const nemesis::Node& from, const nemesis::Node& to);  // see nemesis::Control
   // Notes that the node, which runs on another machine, was started anew there as server `number`, or retired.
   void note_place(const nemesis::Node& node, int number, bool spare);
 
@@ -141,6 +150,8 @@ class NodeProcesses : public nemesis::Cluster {
   std::filesystem::path hosts_file(const nemesis::Node& node) const override;
   std::optional<std::uint16_t> peer_port(const nemesis::Node& node) const override;
   int stop_signal() const override { return target_.stop_signal; }
+  std::optional<std::chrono::milliseconds> stops_within() const override;
+  std::chrono::milliseconds ready_within() const override;
   std::filesystem::path data_folder(const nemesis::Node& node) const override;
   nemesis::NodeDisk* disk(const nemesis::Node& node) const override;
   // What the target needs before a first start will be done again before the next one. Throws ClusterError.
@@ -152,6 +163,7 @@ class NodeProcesses : public nemesis::Cluster {
   void expect_kill(const nemesis::Node& node, const std::vector<pid_t>& processes) override;
   void program_ended(const nemesis::Node& node) override;
   void expect_exit(const nemesis::Node& node) override;
+  void blame_slow_stop(const nemesis::Node& node) override;
   // Allows the node to end by itself in its present life, because something was done to it. An exit without a crash is
   // then expected, and what it writes from now on is no alarm (log_alarms.h). After a disk error, that ends once the
   // node has kept serving for some seconds, except for what mentions the error.
@@ -200,6 +212,7 @@ class NodeProcesses : public nemesis::Cluster {
   std::vector<Unready> unready(std::chrono::nanoseconds within, const std::vector<nemesis::Node>& nodes);
   bool exits_when_removed() const { return target_.members && target_.members->removed_ends; }
   void launch_one(Node& node);
+  void mark_rearrangement();
   std::vector<ReadyProbe> ready_probes(const Node& node) const;
   void prepare_node(const Node& node, const Target& target, const NodeVariables& variables, bool first);
   void begin_start_steps(Node& node);

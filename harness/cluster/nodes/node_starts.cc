@@ -65,9 +65,10 @@ void NodeProcesses::launch_one(Node& node) {
     throw ClusterError(fmt::format("{}: cannot be started: cannot kill the processes left from its previous start: {}",
                                    node.name(), fmt::join(processes(node.name()), ", ")));
   const NodeDescription& description = node.description;
-  auto [variables, joined, other, prepared] = [&] {
+  auto [variables, joined, other, prepared, once] = [&] {
     const std::lock_guard lock(mutex_);
-    return std::tuple(node.variables, node.joined, node.other, std::exchange(node.prepared, true));
+    return std::tuple(node.variables, node.joined, node.other, std::exchange(node.prepared, true),
+                      std::exchange(node.arguments_once, {}));
   }();
   if (other && !target_.image) variables.binary = find_executable(target_, other_->binary, variables.binary);
   JoinedRole joined_role{joined ? replica_role() : nullptr, description.variables};
@@ -86,6 +87,7 @@ void NodeProcesses::launch_one(Node& node) {
   }
   prepare_node(node, target, variables, !prepared);
   for (std::string& argument : arguments_of(target, variables, joined)) arguments.push_back(std::move(argument));
+  for (std::string& argument : substitute(once, variables)) arguments.push_back(std::move(argument));
   arguments.insert(arguments.begin(), executable);
   // This finds the credentials that the mark must not show.
   node.start_log.add(describe_start(target, variables, arguments), clock_(), other);
@@ -109,7 +111,7 @@ void NodeProcesses::launch_one(Node& node) {
   const bool removing = [&] {
     const std::lock_guard lock(mutex_);
     node.starting = true;
-    node.exit_wanted = false;
+    node.exit_wanted = node.is_overdue = false;
     node.may_abort = node.is_damaged = node.is_leaving = node.may_stay = false;
     node.survived_disk_error.reset();
     node.has_halted = false;

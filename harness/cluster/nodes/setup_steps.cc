@@ -131,6 +131,10 @@ void NodeProcesses::store_captured(const CapturedValue& value) {
   for (const auto& node : nodes_) observer_->set_probes(probes_of(node->name()));
 }
 
+void NodeProcesses::write_files(const nemesis::Node& node, const std::vector<NodeFile>& files) const {
+  for (const NodeFile& file : files) write_node_file(file, at(node).description, variables(node));
+}
+
 // `first`: the node starts with an empty data directory.
 void NodeProcesses::prepare_node(const Node& node, const Target& target, const NodeVariables& variables, bool first) {
   for (const NodeFile& file : target.files) {

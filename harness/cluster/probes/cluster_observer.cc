@@ -305,6 +305,11 @@ void ClusterObserver::node_started(const nemesis::Node& name) {
   if (tracker_) tracker_->started(name);
 }
 
+void ClusterObserver::forget_terms() {
+  const std::lock_guard lock(state_->mutex);
+  state_->found_term = 0;
+}
+
 std::int64_t ClusterObserver::life_of(const nemesis::Node& name) const {
   const std::lock_guard lock(state_->mutex);
   return state_->nodes.at(name).life;

@@ -47,6 +47,7 @@ class ClusterObserver final : public ClusterStatus {
   void node_ended(const nemesis::Node& node, bool all_programs = true);
   // Until this is called, a node that has ended and refuses connections is contacted only once a second.
   void node_started(const nemesis::Node& node);
+  void forget_terms();                                    // a restored cluster counts them from the beginning
   std::int64_t life_of(const nemesis::Node& node) const;  // how often it has ended
 
   // The highest claim of the last second. A claim ends early if its node denies it, refuses connections or exits.

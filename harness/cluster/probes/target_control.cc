@@ -44,6 +44,16 @@ std::optional<nemesis::Members> members_in_text(std::string_view answer, const M
   return members;
 }
 
+nemesis::Reply::Declared declaration_of(const ProbeResponse& answer, const std::vector<Refusal>& refusals) {
+  using enum nemesis::Reply::Declared;
+  nemesis::Reply::Declared declared = no;
+  for (const Refusal& refusal : refusals) {
+    if ((answer.body + answer.error).find(refusal.message) == std::string::npos) continue;
+    declared = std::max(declared, refusal.needs_quorum_at_risk ? if_quorum_at_risk : always);
+  }
+  return declared;
+}
+
 }  // namespace
 
 ProbeResponse TargetControl::ask(const ProbeSpec& question, const nemesis::Node& asked, const MemberVariables& about,
@@ -56,12 +66,14 @@ nemesis::Reply TargetControl::send(const ChangeRequest& request, const nemesis::
   const MemberVariables member{.node = about.node, .id = about.server, .ip = nodes_.address(about.node)};
   const ProbeResponse answer = ask(request.question, asked, member, within);
   if (trace_) trace_(substitute(request.question, nodes_.variables(asked), member), answer);
-  if (answer.status == 0) return {.accepted = false, .said = answer.error, .in_doubt = !answer.refused};
+  const nemesis::Reply::Declared declared = declaration_of(answer, request.refusals);
+  if (answer.status == 0) return {.said = answer.error, .in_doubt = !answer.refused, .declared = declared};
   const std::string matches = substitute(request.matches, nodes_.variables(asked));
   const std::string said = printable_answer(answer.body, 120);
   const bool by_http = request.question.way == ProbeSpec::Way::http;
   return {.accepted = why_not(answer, any_success, matches).empty(),
-          .said = by_http ? fmt::format("{} {}", answer.status, said) : said};
+          .said = by_http ? fmt::format("{} {}", answer.status, said) : said,
+          .declared = declared};
 }
 
 nemesis::ChangeRules TargetControl::rules() const {

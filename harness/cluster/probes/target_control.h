@@ -39,6 +39,12 @@ class TargetControl final : public nemesis::Control {
   nemesis::Reply effect_of(const nemesis::PerformedAction& action) override;
   nemesis::Reply undo(const nemesis::PerformedAction& action) override;
   bool restart_crashed() override;
+  nemesis::Reply back_up(const nemesis::Node& at) override;
+  bool shut_down(const nemesis::Node& survivor) override;
+  nemesis::Reply rebuild(const nemesis::Node& survivor) override;
+  nemesis::Reply finish_rebuild(const nemesis::Node& survivor, const nemesis::Node& leader) override;
+  nemesis::Reply announce_move(const nemesis::Node& asked, const nemesis::Member& moved, Within within) override;
+  void move_server(const nemesis::Node& from, const nemesis::Node& to) override;
   nemesis::Nodes spares() const override;
   void start_anew(const nemesis::Node& node, const nemesis::Nodes& beside, const nemesis::Node& first) override;
   void retire(const nemesis::Node& node) override;

@@ -132,6 +132,8 @@ void learn(FaultSpan& span, const Value& value) {
   if (const Value* counts = value.find("evidence")) {
     span.missed_nodes |= counts->find("nodes_untracked") != nullptr;
     span.missed_files |= counts->find("files_untracked") != nullptr;
+    span.spared_nodes |= counts->find("nodes_not_upgraded") != nullptr;
+    span.needed_kill |= counts->find("stops_that_needed_sigkill") != nullptr;
   }
   span.effect = value.field_or("effect", span.effect);
 }

@@ -35,6 +35,8 @@ struct FaultSpan {
   std::vector<nemesis::Loss> losses{};  // what a power failure took
   bool missed_nodes = false;            // a power failure could discard nothing on some node
   bool missed_files = false;            // or nothing in some file
+  bool spared_nodes = false;            // an upgrade has never replaced one of its nodes
+  bool needed_kill = false;             // a node that was asked to stop
   std::string action{};                 // the name of a target's action
   std::string during{};                 // the activity that it interrupted; empty: unspecified
   std::string event{};                  // the last event of its trigger: "fsync"; empty: none

@@ -20,7 +20,8 @@ struct RunIntent {
   bool is_directed = false;   // as opposed to a search: every step matters
   bool checks_steps = false;  // this field and the next are those of the Policy
   std::uint64_t min_operations = 100;
-  bool has_final_write = false;  // earlier versions make none
+  bool has_final_write = false;                   // earlier versions make none
+  std::chrono::nanoseconds steps_down_within{0};  // 0: the target sets no limit, or the run's settings may void it
 };
 
 // f "recovery": whether one node served a read after healing.

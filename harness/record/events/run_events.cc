@@ -23,13 +23,14 @@ template <>
 inline constexpr bool keeps_underscores<CommandKind> = true;
 
 BOOST_DESCRIBE_STRUCT(RunBegan, (), (started, command, build, zero_unix, firewall, missing))
-BOOST_DESCRIBE_STRUCT(ExecutedStep, (), (line, text, result, verdict, detail, expected, outage, lagging))
+BOOST_DESCRIBE_STRUCT(ExecutedStep, (), (line, text, result, verdict, detail, expected, outage, lagging, anomaly))
 BOOST_DESCRIBE_STRUCT(CommandEvent, (), (name, kind, state, number, status, last_lines, monotonic, failed_tests))
 BOOST_DESCRIBE_STRUCT(MemberProgress, (), (node, state, detail, has_other_value))
 BOOST_DESCRIBE_STRUCT(NodeRecovery, (), (node, attempts, last_error, excused, ended, last_failure))
 BOOST_DESCRIBE_STRUCT(Strain, (), (wait, late, queued, sync))
 BOOST_DESCRIBE_STRUCT(RunIntent, (),
-                      (fault_kinds, has_load, is_directed, checks_steps, min_operations, has_final_write))
+                      (fault_kinds, has_load, is_directed, checks_steps, min_operations, has_final_write,
+                       steps_down_within))
 BOOST_DESCRIBE_STRUCT(DriverEvidence, (),
                       (saw_packets, first_traffic, last_traffic, quiet, setup_checks, has_daemons, lost_leader, absent))
 BOOST_DESCRIBE_STRUCT(FinalWrites, (), (accepted, failure, excuse, not_checked, is_loss))

@@ -61,6 +61,8 @@ struct RunBegan {
   std::vector<std::string> missing{};
 };
 
+inline constexpr const char* membership_restore_step = "member: restore";  // the text of a step that ordeal adds
+
 enum class StepResult : std::uint8_t { passed, failed, skipped };
 
 // A step of a scenario (harness/spec/script/script.h).
@@ -72,9 +74,13 @@ struct ExecutedStep {
   std::string detail;                                  // what was seen
   std::string expected{};                              // of a failed step: "n2 to catch up with n1"; may be empty
   // What the cluster failed to provide after the step had timed out. At most one of these is set.
-  std::string outage{};   // "no probe write succeeded for 15 s, although n1, n3 were running and connected"
-  std::string lagging{};  // a voter that did not catch up
-  bool changes_members() const { return text.starts_with("member:"); }  // the text is the step's YAML
+  std::string outage{};           // "no probe write succeeded for 15 s, although n1, n3 were running and connected"
+  std::string lagging{};          // a voter that did not catch up
+  std::string anomaly{};          // names the failure in its fingerprint; empty: the text does
+  bool changes_members() const {  // the text is the step's YAML
+    return text.starts_with("member:") || text.starts_with("move:") || text.starts_with("restore:") ||
+           text.starts_with("recover:");
+  }
   bool operator==(const ExecutedStep&) const = default;
 };
 

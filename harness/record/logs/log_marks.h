@@ -10,6 +10,7 @@ inline constexpr const char* standard_error = "stderr.log";
 inline constexpr const char* starts_file = "starts.jsonl";
 inline constexpr std::string_view harness_mark = "--- ordeal: ";            // begins every line that the harness writes
 inline constexpr std::string_view new_server_mark = "new server with ID ";  // only if the target reports Raft events
+inline constexpr std::string_view rearranged_mark = "data is restored, recovered or moved from here on";
 // The parts of these lines that log_alarms.h searches for:
 inline constexpr std::string_view starting_mark = "starting ";  // at the beginning, when a node is started
 inline constexpr std::string_view disk_error_injected = "a disk error was injected";  // a reason why a node may end

@@ -56,6 +56,7 @@ struct NodeExit {
   std::string declared_message{};
   // It was unexpected, but no crash, and the node had started after a request to remove it that got no response.
   bool may_be_removed = false;
+  bool was_overdue = false;  // ordeal killed it, because it had exceeded the target's `stops-within`
   bool operator==(const NodeExit&) const = default;
 };
 

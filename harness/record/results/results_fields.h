@@ -22,7 +22,8 @@ namespace ordeal::harness {
 BOOST_DESCRIBE_STRUCT(OutcomeCounts, (), (ok, fail, info))
 BOOST_DESCRIBE_STRUCT(FaultCounts, (), (injected, with_effect))
 BOOST_DESCRIBE_STRUCT(Latencies, (), (p50, p99, max))
-BOOST_DESCRIBE_STRUCT(NodeExit, (), (node, time, expected, status, last_lines, declared_message, may_be_removed))
+BOOST_DESCRIBE_STRUCT(NodeExit, (),
+                      (node, time, expected, status, last_lines, declared_message, may_be_removed, was_overdue))
 BOOST_DESCRIBE_STRUCT(SeenViolation, (), (time, check, summary, ended_load))
 BOOST_DESCRIBE_STRUCT(FrozenNode, (), (node, folder, files, bytes, status, skipped))
 BOOST_DESCRIBE_STRUCT(Build, (), (version, sha256, program))

@@ -48,7 +48,7 @@ TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
   expect_all_described<OutcomeCounts>("ok fail info");
   expect_all_described<FaultCounts>("injected with_effect");
   expect_all_described<Latencies>("p50_ns p99_ns max_ns");
-  expect_all_described<NodeExit>("node time_ns expected status last_lines declared_message may_be_removed");
+  expect_all_described<NodeExit>("node time_ns expected status last_lines declared_message may_be_removed was_overdue");
   expect_all_described<SeenViolation>("time_ns check summary ended_load");
   expect_all_described<FrozenNode>("node folder files bytes status skipped");
   expect_all_described<Build>("version sha256 program");

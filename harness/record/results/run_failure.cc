@@ -11,13 +11,16 @@ FailureKind kind_of_failure(const RunFailure& failure) {
   using enum checker::CheckKind;
   const checker::CheckKind check = checker::check_kind(failure.check);
   if (check == exits) return FailureKind::crash;
+  // An operation that fails is a bug of its own, which a known outage must not hide.
+  if (check == steps && failure.anomaly.ends_with("-fails")) return FailureKind::other;
   if (is_outage(check, failure.verdict)) return FailureKind::outage;
   if (check == log_alarms || check == sanitizers) return FailureKind::alarm;
   // The anomaly of a step consists of the words of its YAML.
   if (check == steps && failure.anomaly.starts_with("same-state")) return FailureKind::states_differ;
   if (check == steps && failure.anomaly.starts_with("await-same-members")) return FailureKind::members_differ;
-  const bool is_about_data =
-      check == operations || check == status || check == raft || check == read_back || check == final_write;
+  const bool is_rebuild = check == steps && failure.anomaly.ends_with("-changes-state");
+  const bool is_about_data = is_rebuild || check == operations || check == status || check == raft ||
+                             check == read_back || check == final_write;
   return is_about_data ? FailureKind::inconsistency : FailureKind::other;
 }
 

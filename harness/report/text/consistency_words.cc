@@ -11,7 +11,7 @@ namespace ordeal::harness {
 
 std::string promise_words(std::string_view check) {
   using Words = std::pair<std::string_view, std::string_view>;
-  constexpr std::array<Words, 23> table = {{
+  constexpr std::array<Words, 24> table = {{
       {"linearizable",
        "Each operation takes effect atomically between its invocation and completion, so a read returns the latest "
        "value."},
@@ -38,6 +38,7 @@ std::string promise_words(std::string_view check) {
       {"assertions", "The assertions in the code of the target hold."},
       {"exits", "No node exits unexpectedly."},
       {"steady-leader", "A healthy leader is not deposed."},
+      {"step-down", "A leader that is cut off from its majority steps down in time."},
       {"steps", "Every step of the scenario has the expected result."},
   }};
   const auto found = std::ranges::find(table, check, &Words::first);

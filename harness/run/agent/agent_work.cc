@@ -292,6 +292,7 @@ class Agent {
            {"expected", exit.expected ? 1 : 0},
            {"status", exit.status.text()},
            {"declared", exit.declared_message},
+           {"was_overdue", exit.was_overdue ? 1 : 0},
            {"may_be_removed", exit.may_be_removed ? 1 : 0},
            {"last_lines", boost::json::value_from(exit.last_lines)}}});
   }

@@ -24,6 +24,21 @@
 #include "harness/verdict/reply_check.h"
 
 namespace ordeal::harness {
+namespace {
+
+// The keys that a final read covers with a transaction. An adapter may store what it implements natively anywhere.
+std::vector<std::string> keys_of_transaction(const workloads::Operation& read, const ClientSpec& client) {
+  const bool is_native = read.steps != nullptr && std::ranges::count(client.operations, read.adapter_name()) > 0;
+  const workloads::Step first = read.steps == nullptr ? read : read.steps(read, {});
+  const auto* request = std::get_if<workloads::Operation>(&first);
+  if (is_native || request == nullptr || request->f != "txn") return {};
+  std::vector<std::string> keys;
+  for (const checker::Value& access : *request->value.get_if<checker::List>())
+    keys.push_back(unquoted(access.get_if<checker::List>()->at(1)));
+  return keys;
+}
+
+}  // namespace
 
 // The coroutines take copies, since they outlive the step.
 struct ClusterClients::StepClients {
@@ -140,8 +155,11 @@ ClusterClients::ClusterClients(const script::Script& script, ClusterSession& ses
     load_ = std::make_unique<Load>(std::move(options), *generator_, session.recorder());
   }
   steps_ = std::make_unique<StepClients>(session.recorder(), load());
-  if (has_bulk(script)) bulk_ = std::make_unique<BulkClients>(session.recorder(), steps_->numbers);
-  session.recorder().listen(this, [this, has_load = script.has_load](const checker::Event& event) {
+  if (script::has_step<script::Bulk>(script))
+    bulk_ = std::make_unique<BulkClients>(session.recorder(), steps_->numbers);
+  const bool rebuilds = script::has_step<script::Rebuild>(script);
+  session.recorder().listen(this, [this, has_load = script.has_load, rebuilds](const checker::Event& event) {
+    if (rebuilds) writes_.observe(event);
     if (event.key && (!has_load || has_prefix(*event.key, key_marker))) step_keys_.observe(event);
     acknowledged_.observe(event);
     if (uses_only_leaders_) track_leaders(event);
@@ -238,6 +256,13 @@ std::future<KeyReading> ClusterClients::read(const nemesis::Node& node, const st
   return steps_->spawn(steps_->read(call, options_for(call)));
 }
 
+void ClusterClients::record_write(const nemesis::Node& node, const std::string& key, const checker::Value& value) {
+  const checker::Process process = steps_->numbers.take();
+  for (const checker::EventType type : {checker::EventType::invoke, checker::EventType::ok})
+    session_.recorder().record(
+        {.process = process, .type = type, .f = "write", .key = key, .value = value, .node = node});
+}
+
 // A load that has never written may ask for something that the target does not support.
 void ClusterClients::expect_progress(const nemesis::Nodes& nodes) {
   if (load_ && load_->counts().written > 0 && !uses_only_leaders_) load_->expect_progress(nodes);
@@ -264,15 +289,20 @@ std::vector<workloads::Operation> ClusterClients::final_reads() {
 }
 
 LocalReads ClusterClients::read_locally(const nemesis::Nodes& nodes) {
-  constexpr std::uint64_t sampled_bytes = 8 << 20;
+  constexpr std::uint64_t sampled_bytes = 8 << 20, max_transactional_keys = 9999;
+  std::uint64_t max_keys = 199;
   std::vector<StepKey> keys;
   for (const workloads::Operation& read : final_reads()) {
     if (read.f == "read" && read.steps == nullptr && acknowledged_.contains(read.key))
       keys.push_back({.name = read.key, .was_changed = true});
+    for (std::string& key : keys_of_transaction(read, session_.target().client)) {
+      keys.push_back({.name = std::move(key), .was_changed = true});
+      max_keys = max_transactional_keys;
+    }
   }
   if (const checker::GroupKeys held = keys_under_test(); session_.target().groups)
     std::erase_if(keys, [&](const StepKey& key) { return !held.contains(key.name); });
-  LocalReads reads{sample_keys(keys, std::clamp<std::uint64_t>(sampled_bytes / largest_value_, 6, 199))};
+  LocalReads reads{sample_keys(keys, std::clamp<std::uint64_t>(sampled_bytes / largest_value_, 6, max_keys))};
   reads.is_sample = reads.keys.size() < keys.size();
   reads.keys.emplace(reads.keys.begin(), keys_under_test().place(std::string(probe_key)));
   std::map<nemesis::Node, std::future<std::vector<Outcome>>> responses;

@@ -29,6 +29,8 @@ class ClusterClients final : public Clients {
   void expect_progress(const nemesis::Nodes& nodes) override;
   LoadProgress load_progress() const override { return load_ ? load_->progress() : LoadProgress(); }
   const StepKeys& keys() const override { return step_keys_; }
+  const WriteLog& writes() const override { return writes_; }
+  void record_write(const nemesis::Node& node, const std::string& key, const checker::Value& value) override;
   std::future<KeyReading> read(const nemesis::Node& node, const std::string& key) override;
   LocalReads read_locally(const nemesis::Nodes& nodes) override;
   std::vector<checker::Quorum> other_quorums() const override;
@@ -63,6 +65,7 @@ class ClusterClients final : public Clients {
   std::unique_ptr<BulkClients> bulk_;  // nullptr: the script has no such step
   std::set<std::string> keys_;         // of the steps' recorded calls
   StepKeys step_keys_;                 // those of bulk steps as well
+  WriteLog writes_;
   AcknowledgedWrites acknowledged_;
   std::uint64_t largest_value_;  // bytes
 };

@@ -18,6 +18,7 @@
 #include "harness/record/events/recorder.h"
 #include "harness/run/executor/scheduler.h"
 #include "harness/run/executor/step_keys.h"
+#include "harness/run/executor/write_log.h"
 #include "harness/run/load/client_progress.h"
 #include "harness/spec/script/cluster_status.h"
 #include "harness/spec/script/script.h"
@@ -88,6 +89,9 @@ class Clients {
   virtual LoadProgress load_progress() const = 0;
 
   virtual const StepKeys& keys() const = 0;
+  virtual const WriteLog& writes() const = 0;  // empty unless the script rebuilds the cluster
+  // Adds a successful write to the history, without sending it.
+  virtual void record_write(const nemesis::Node& node, const std::string& key, const checker::Value& value) = 0;
 
   // What a write of the probe key needs besides a majority of the group under test.
   virtual std::vector<checker::Quorum> other_quorums() const { return {}; }

@@ -105,6 +105,9 @@ StepOutcome Executor::outcome_of(const script::Step& step) {
   if (inject != nullptr && !inject->name.empty() && (inject->duration || is_request_to_target(inject->fault))) {
     background_faults_[named_faults_.at(inject->name)] = &step;
   }
+  // These hold on any course, and no later step can do without them.
+  if (std::holds_alternative<script::Rebuild>(step.action) || std::holds_alternative<script::MoveMember>(step.action))
+    return outcome.end == StepEnd::timed_out && !must_end() ? probe_service(step, outcome.detail) : outcome;
   const bool is_tolerated = !script_.strict || (script_.exploratory && outcome.end == StepEnd::missed);
   if (outcome.failed() && outcome.end != StepEnd::violated && group_was_merged())
     return {script_.is_search() ? StepEnd::skipped : StepEnd::missed, outcome.detail + "; " + merged_note};
@@ -163,6 +166,7 @@ void Executor::finish() {
   if (unhealed_) {
     environment_.log(*unhealed_);
     environment_.recorder.record(harness_event(unhealed_event, {{"what", *unhealed_}}));
+    require_restored_membership();
   }
   if (on_course_ && !script_.is_search()) report_background_faults_without_effect();
   for (const nemesis::Node& node : faults_.roster().removed) environment_.control.retire(node);

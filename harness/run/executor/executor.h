@@ -108,6 +108,23 @@ class Executor {
   nemesis::Reconfiguration::Progress reconfigure(const script::ChangeMember& change, Duration within);
   Observation observe(const script::SameMembers& among) const;
 
+  // request_oracle.cc
+  StepOutcome require_request(const script::Step& step, const std::string& missed);
+  void require_restored_membership() const;
+  std::string why_refusable(const script::Action& request) const;
+  bool is_quorum_at_risk() const;
+  nemesis::Nodes impaired_nodes() const;
+
+  // operator_steps.cc
+  StepOutcome execute(const script::Backup& step);
+  StepOutcome execute(const script::Rebuild& step);
+  StepOutcome execute(const script::MoveMember& step);
+  StepOutcome rebuild(const nemesis::Node& survivor);  // empty: from the backup
+  WriteLog::Source shut_down(const nemesis::Node& survivor);
+  StepOutcome check_rebuilt(const WriteLog::Source& source, const nemesis::Node& leader);
+  Observation read_unrecorded(const nemesis::Node& leader, std::span<const StepKey> keys, RegisterValues& values) const;
+  nemesis::Nodes all_nodes() const;
+
   // client_oracle.cc
   StepOutcome await_clients(const script::Await& await);
   StepOutcome diagnose_clients(Duration bound) const;
@@ -183,8 +200,10 @@ class Executor {
   std::optional<ResourceWatch> resources_;  // from the first step that needs it
   Bindings bindings_;
   std::optional<SavedState> saved_;
-  std::optional<std::string> unhealed_;  // what finish() could not undo
-  bool on_course_ = true;                // every step so far has reached its state
+  std::optional<WriteLog::Source> backup_;  // when the latest one was taken
+  std::optional<nemesis::Reply> unheeded_;  // to the last administrative request, which had no effect
+  std::optional<std::string> unhealed_;     // what finish() could not undo
+  bool on_course_ = true;                   // every step so far has reached its state
   bool load_is_paused_ = false;
   std::map<std::string, FaultId> named_faults_;
   std::map<FaultId, const script::Step*> background_faults_;            // those that begin or end in the background

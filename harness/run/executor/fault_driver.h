@@ -73,6 +73,8 @@ class FaultDriver {
   void advance_change(nemesis::Reconfiguration& change, const nemesis::Node& asked);
   void end_change(bool took_effect);  // records the change if it took effect
   nemesis::Roster roster();
+  void change_roster(
+      const std::function<void(nemesis::Roster&)>& change);  // for what a step has done without a request
 
   // Ends all background activity, without waiting. heal_all() then only heals what keeps a node from serving.
   void abort() { aborted_ = true; }

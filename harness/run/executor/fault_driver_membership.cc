@@ -11,6 +11,14 @@ nemesis::Roster FaultDriver::roster() {
   return environment_.control.roster;
 }
 
+void FaultDriver::change_roster(const std::function<void(nemesis::Roster&)>& change) {
+  const std::lock_guard lock(acting_);
+  nemesis::Roster& roster = environment_.control.roster;
+  change(roster);
+  ++roster.revision;
+  if (roster.voters) roster.on_voters_changed(*roster.voters);
+}
+
 void FaultDriver::begin_change(const nemesis::Node& node) {
   const std::lock_guard lock(acting_);
   environment_.control.roster.disturbed.erase(node);

@@ -67,6 +67,7 @@ ExecutedStep as_recorded(const script::Step& step, const StepOutcome& outcome, s
   played.expected = std::move(expected);
   played.outage = outcome.outage;
   played.lagging = outcome.lagging;
+  played.anomaly = outcome.anomaly;
   played.verdict = outcome.end == StepEnd::violated      ? Verdict::invalid
                    : outcome.end == StepEnd::unavailable ? Verdict::unavailable
                                                          : Verdict::not_exercised;

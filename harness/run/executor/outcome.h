@@ -40,8 +40,9 @@ enum class StepEnd : std::uint8_t {
 struct StepOutcome {
   StepEnd end = StepEnd::passed;
   std::string detail{};  // what was seen, or why the step was skipped; for a failure, it completes "expected ..., but"
-  std::string outage{};  // this and the next are as in ExecutedStep
+  std::string outage{};  // this and the next two are as in ExecutedStep
   nemesis::Node lagging{};
+  std::string anomaly{};
 
   bool failed() const { return end != StepEnd::passed && end != StepEnd::skipped && end != StepEnd::finished; }
   bool ends_script() const { return failed() && end != StepEnd::unexpected; }

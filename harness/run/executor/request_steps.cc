@@ -126,6 +126,7 @@ StepOutcome Executor::execute(const script::ChangeMember& change) {
                            (target_.members->starts_before_add || !target_.members->promote);
   const Duration within = change.within.value_or(default_timeout_ + (awaits_join ? target_.members->joins_within : 0s));
   const nemesis::Reconfiguration::Progress progress = reconfigure(change, within);
+  unheeded_ = progress.unheeded;
   if (progress.done) {
     for (nemesis::Nodes* nodes : {&learners_, &doubtful_, &attempted_}) nodes->erase(changed);
     if (faults_.roster().learners.contains(changed)) learners_.insert(changed);
@@ -188,6 +189,7 @@ StepOutcome Executor::execute(const script::TransferLeadership& step) {
   nemesis::LeadershipTransfer transfer{.from = node(step.from), .to = node(step.to)};
   for (const Time began = now();; back_off(began)) {
     transfer.run(environment_.control, [this] { return find_leader(); }, timeouts);
+    unheeded_ = transfer.reply;
     if (step.expect == script::Expect::any || (should_fail && !transfer.reply.accepted))
       return passed(transfer.reply.said);
     const std::string seen = transfer.describe();

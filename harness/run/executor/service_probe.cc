@@ -122,7 +122,10 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
     if (agreed.holds == false)
       return outcome(StepEnd::violated, "voters that have committed the same log disagree: " + agreed.seen);
   }
-  return outcome(StepEnd::missed, serves);
+  const bool is_request = std::holds_alternative<script::ChangeMember>(step.action) ||
+                          std::holds_alternative<script::TransferLeadership>(step.action) ||
+                          std::holds_alternative<script::MoveMember>(step.action);
+  return is_request ? require_request(step, missed) : outcome(StepEnd::missed, serves);
 }
 
 bool Executor::can_write_to(const checker::Group& group) const {
@@ -147,13 +150,9 @@ nemesis::Nodes Executor::voters() const {
 
 // The nodes of which no service can be demanded, including those that may have been removed.
 nemesis::Nodes Executor::failed_nodes() const {
-  nemesis::Nodes failed = faults_.damaged();
-  for (FaultState& fault : faults_.active()) failed.merge(fault.aim.nodes);
+  nemesis::Nodes failed = impaired_nodes();
   for (nemesis::Nodes more : {doubtful_, attempted_}) failed.merge(more);
   for (const auto& [node, request] : faults_.roster().open_requests) failed.insert(node);
-  for (const nemesis::Node& node : environment_.cluster.nodes()) {
-    if (environment_.cluster.processes(node).empty()) failed.insert(node);
-  }
   return failed;
 }
 

@@ -177,6 +177,8 @@ struct FakeNodes final : nemesis::InertCluster, nemesis::Injector, nemesis::Cont
   }
   LoadProgress load_progress() const override { return progress; }
   const StepKeys& keys() const override { return step_keys; }
+  const WriteLog& writes() const override { return write_log; }
+  void record_write(const Node&, const std::string& key, const checker::Value& value) override { values[key] = value; }
   std::future<KeyReading> read(const Node& node, const std::string& key) override {
     std::promise<KeyReading> response;
     response.set_value({{.type = checker::EventType::ok, .f = "read", .key = key, .value = values[key], .node = node},
@@ -193,6 +195,7 @@ struct FakeNodes final : nemesis::InertCluster, nemesis::Injector, nemesis::Cont
   std::function<void()> on_write = [] {};
   LoadProgress progress;
   StepKeys step_keys;
+  WriteLog write_log;
   std::map<std::string, checker::Value> values;
   std::map<std::string, Revisions> revisions;
   nemesis::Nodes rejecting;  // every request

@@ -75,6 +75,26 @@ class ProfileChooser {
     return std::move(profile_);
   }
 
+  Profile choose(const OperationSettings& operation) && {
+    using enum OperationSettings::Load;
+    settings_.nodes = std::clamp(operation.nodes, target_.nodes.least, target_.nodes.most);
+    if (capabilities_.can(nemesis::Ability::members))
+      settings_.spares = std::min(2, max_spares(target_, settings_.nodes));
+    profile_.changes_members = settings_.spares > 0;
+    scale_.entries = 64;
+    choose_faults();
+    profile_.has_clock_faults = false;  // few nodes are taken out, and one that is down reads no clock
+    include(profile_.failures, Failure::stop, 2, {nemesis::StopSpec{}});
+    if (operation.load == leases) include(profile_.failures, Failure::pause, 6, {nemesis::PauseSpec{}});
+    choose_features(/*keeps_defaults=*/true);
+    if (one_in(2)) set_knob_if_defined("snapshots", "often");
+    if (one_in(4)) set_knob_if_defined("snapshots", "always");
+    choose_timing(/*is_slow=*/true);
+    choose_load(/*draws_workload=*/operation.load == any);
+    if (operation.load == leases) use_workload(workloads::LeaseSpec());
+    return std::move(profile_);
+  }
+
   Profile choose_for_storm() && {
     choose_cluster(/*changes_often=*/true);
     scale_ = {.entries = log_uniform(random_, 8, 32), .episodes = focuses_on({snapshot_transfer}) ? 2U : 3U};
@@ -289,6 +309,12 @@ class ProfileChooser {
     profile_.read_modes = read_modes_of(workloads::RegisterSpec{.read = "any"}, target_.client);
   }
 
+  void use_workload(const auto& workload) {
+    for (const std::string& check : workloads::own_checks_of(settings_.workload)) std::erase(settings_.checks, check);
+    settings_.checks.emplace(settings_.checks.begin(), workload.check);
+    settings_.workload = workload;
+  }
+
   // An adapter knows only the plain form of a watch.
   void prefer_watchers() {
     workloads::WatchSpec watch{.watchers = 4 * settings_.nodes};
@@ -302,9 +328,7 @@ class ProfileChooser {
       watch.crowded = one_in(3) ? 25 : 0;
       watch.historic_reads = one_in(4) ? 10 : 0;
     }
-    for (const std::string& check : workloads::own_checks_of(settings_.workload)) std::erase(settings_.checks, check);
-    settings_.checks.emplace(settings_.checks.begin(), watch.check);
-    settings_.workload = watch;
+    use_workload(watch);
     settings_.clients = 2 * watch.watchers;
     settings_.rate = profile_.pace.limit_rate(100);
   }
@@ -330,12 +354,20 @@ class ProfileChooser {
 
 bool Case::is_supported(const Capabilities& capabilities) const {
   const auto has = [&](Need need, const auto& what) { return (needs & need) == 0 || capabilities.can(what); };
+  const auto meets = [&](Need need, bool condition) { return (needs & need) == 0 || condition; };
+  const Target& target = capabilities.target;
+  const bool knows_operations = target.client.kind != ClientKind::adapter || !target.client.operations.empty();
   using nemesis::FaultSpec;
   return has(transfer, nemesis::Ability::transfer) && has(members, nemesis::Ability::members) &&
          has(actions, nemesis::Ability::actions) && has(actions, FaultSpec{nemesis::NamedActionSpec{}}) &&
          has(kills, FaultSpec{nemesis::KillSpec{}}) && has(packets, FaultSpec{nemesis::PacketsSpec{}}) &&
-         has(io_errors, FaultSpec{nemesis::IoErrorSpec{}}) &&
-         ((needs & peers) == 0 || capabilities.target.nodes.most >= 3);
+         has(io_errors, FaultSpec{nemesis::IoErrorSpec{}}) && has(backup, Capability::restore_backup) &&
+         has(recovery, Capability::recover_quorum) && has(moves, Capability::move_member) &&
+         has(upgrades, FaultSpec{nemesis::UpgradeSpec{}}) && has(leases, LoadNeed{workloads::LeaseSpec()}) &&
+         meets(leases, knows_operations) && meets(step_down, target.steps_down_within && reports(target, "role")) &&
+         meets(peers, target.nodes.most >= 3) &&
+         meets(moves, max_spares(target, std::max(3, target.nodes.least)) >= 2) &&
+         meets(five_nodes, target.roles.empty() && target.nodes.least <= 4 && target.nodes.most >= 5);
 }
 
 std::string_view name_of(Activity activity) {
@@ -368,6 +400,11 @@ Profile choose_profile(Activity focus, const Capabilities& capabilities, nemesis
 
 Profile theme_profile(const ThemeSettings& theme, const Capabilities& capabilities, nemesis::Draw& random) {
   return ProfileChooser(Activity::election, capabilities, random).choose(theme);
+}
+
+Profile operations_profile(const OperationSettings& operation, const Capabilities& capabilities,
+                           nemesis::Draw& random) {
+  return ProfileChooser(Activity::catch_up, capabilities, random).choose(operation);
 }
 
 Profile storm_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random) {

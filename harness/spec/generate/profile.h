@@ -23,14 +23,21 @@ namespace ordeal::harness::generate {
 // One row in the table of a strategy. Consecutive seeds select the cases that a target supports in turn, and the
 // description of a generated script names its case.
 struct Case {
-  enum Need : std::uint8_t {
+  enum Need : std::uint16_t {
     transfer = 1,
     members = 2,
     actions = 4,
     kills = 8,
     packets = 16,
     io_errors = 32,
-    peers = 64
+    peers = 64,
+    five_nodes = 128,
+    backup = 256,
+    recovery = 512,
+    moves = 1024,
+    upgrades = 2048,
+    step_down = 4096,
+    leases = 8192
   };
 
   std::string_view name;
@@ -87,6 +94,13 @@ struct ThemeSettings {
   bool has_large_values = false, disables_pre_vote = false;
 };
 
+// What an operator's task (episodes/operations.cc) needs from its profile.
+struct OperationSettings {
+  enum class Load : std::uint8_t { none, any, leases };
+  Load load = Load::any;
+  int nodes = 3;
+};
+
 // A fault that takes a node out of service.
 enum class Failure : std::uint8_t { kill, stop, power_failure, disk_error, pause, partition, one_way_partition };
 // A fault under which a node keeps working.
@@ -127,6 +141,7 @@ struct Profile {
 
 Profile choose_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
 Profile theme_profile(const ThemeSettings& theme, const Capabilities& capabilities, nemesis::Draw& random);
+Profile operations_profile(const OperationSettings& operation, const Capabilities& capabilities, nemesis::Draw& random);
 Profile storm_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
 Profile storage_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);
 Profile swept_profile(Activity focus, const Capabilities& capabilities, nemesis::Draw& random);

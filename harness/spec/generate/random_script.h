@@ -38,6 +38,8 @@ script::Script theme_script(std::uint64_t seed, const Capabilities& capabilities
 script::Script storm_script(std::uint64_t seed, const Capabilities& capabilities);
 // Many crashes in the nodes' work on their files (episodes/storage.cc). A target that cannot restart gets a storm.
 script::Script storage_script(std::uint64_t seed, const Capabilities& capabilities);
+// What operators do, one task after the other (episodes/operations.cc). A target that declares none gets a storm.
+script::Script operations_script(std::uint64_t seed, const Capabilities& capabilities);
 
 // Removes the requests where ordeal sends none. The test commands get a moment wherever a response was awaited.
 script::Script for_load_of(const Capabilities& capabilities, script::Script generated);

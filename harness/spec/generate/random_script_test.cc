@@ -96,6 +96,23 @@ TEST(StorageScript, IsSupportedByEveryTargetWithALeader) {
   }
 }
 
+TEST(OperationsScript, IsSupportedByEveryTargetWithALeaderAndUsesAllThatEtcdDeclares) {
+  std::set<std::string> cases_of_etcd;
+  for (const std::string& name : yaml_files(std::filesystem::path(ORDEAL_CONFIGS) / "targets")) {
+    const Target target = load_target(name, ORDEAL_CONFIGS);
+    for (std::uint64_t seed = 0; target.leader && seed < (name == "etcd" ? 200U : 13U); ++seed) {
+      SCOPED_TRACE(name + ", seed " + std::to_string(seed));
+      const Script script = generate::operations_script(seed, target);
+      EXPECT_TRUE(is_well_formed(script));
+      EXPECT_THAT(compile({script}, target).unsupported, IsEmpty());
+      if (name != "etcd") continue;
+      EXPECT_EQ(parse_scenario(to_yaml(script), "operations.yaml", name).script.steps, script.steps);
+      cases_of_etcd.insert(script.description.substr(0, script.description.find(';')));
+    }
+  }
+  EXPECT_EQ(cases_of_etcd.size(), 8U);
+}
+
 TEST(DescribeReach, NamesWhatTheTargetCannotProveOrShow) {
   Target target = load_target("raftd", ORDEAL_CONFIGS);
   EXPECT_THAT(generate::describe_reach(target, {}), ::testing::Not(HasSubstr("cannot know")));

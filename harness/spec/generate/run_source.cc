@@ -14,6 +14,8 @@ std::span<const RunSource> run_sources() {
       {"storm", "Generate dense, overlapping faults from the seed", generate::storm_script, /*is_search=*/true},
       {"storage", "Generate many crashes during syncs, snapshots and maintenance", generate::storage_script,
        /*is_search=*/true},
+      {"operations", "Generate a backup, recovery, upgrade or other task of an operator", generate::operations_script,
+       /*is_search=*/true},
       {.name = "growth",
        .description = "Repeat random faults and look for resource leaks",
        .generate = generate::growth_script,

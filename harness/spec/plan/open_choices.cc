@@ -74,6 +74,7 @@ std::vector<workloads::WorkloadSpec> possible_workloads(const Plan& plan, const 
     constexpr bool is_never_mixed =
         std::is_same_v<Spec, workloads::WatchSpec> || std::is_same_v<Spec, workloads::LogSpec>;
     std::size_t times = is_never_mixed ? 8 : 1;
+    if constexpr (std::is_same_v<Spec, workloads::LeaseSpec>) times = 0;  // most runs end before a lease expires
     if constexpr (std::is_same_v<Spec, workloads::MixedSpec>) {
       DrawnMix drawn{spec, target, draw};
       Spec::describe(drawn);

@@ -130,7 +130,7 @@ std::string without_prefix(const std::string& key) {
 
 // Gives each key the prefix of its model. A key that is both written and incremented has none, and is not recorded.
 void adapt_keys(Script& script, const Target& target) {
-  if (!target.groups && !script.has_load && !needs_packet_capture(script, target) && !has_bulk(script)) return;
+  if (!target.groups && !script.has_load && !needs_packet_capture(script, target) && !has_step<Bulk>(script)) return;
   std::set<std::string> written, incremented;
   for (Step& step : script.steps) {
     Call* call = call_in(step);

@@ -94,6 +94,14 @@ struct NameCollector {
     use_node(transfer.from);
     use_node(transfer.to);
   }
+  void add(const MoveMember& move) {
+    use_node(move.node);
+    use_node(move.to);
+  }
+  void add(const Backup& backup) { use_node(backup.at); }
+  void add(const Rebuild& rebuild) {
+    if (!rebuild.from_backup) use_node(rebuild.survivor);
+  }
   void add(const SwitchLoad&) {}
   void add(const Resources&) {}
   void add(const Let& let) {
@@ -187,7 +195,7 @@ std::optional<NameError> Scope::add(const Step& step) {
   if (auto error = check(step, names)) return error;
   defined_.insert(names.defines.begin(), names.defines.end());
   for (const Name& name : names.ends) defined_.erase(name);
-  if (const auto* heal = std::get_if<Heal>(&step.action); heal != nullptr && *heal == Heal()) {
+  if (step.action == Action(Heal()) || std::holds_alternative<Rebuild>(step.action)) {
     for (const std::string& fault : defined(Name::Kind::fault)) defined_.erase({Name::Kind::fault, fault});
   }
   if (const auto* send = std::get_if<Send>(&step.action)) clients_[send->name] = send->call.client;

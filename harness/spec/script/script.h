@@ -222,6 +222,24 @@ struct TransferLeadership {
   bool operator==(const TransferLeadership&) const = default;
 };
 
+// What operators do
+
+// Stops a member, and starts it with its data at the address of a spare.
+struct MoveMember {
+  std::string node, to;
+  bool operator==(const MoveMember&) const = default;
+};
+struct Backup {
+  std::string at;
+  bool operator==(const Backup&) const = default;
+};
+// Replaces the cluster with a new one, from the latest backup or from the data of one survivor. It ends all faults.
+struct Rebuild {
+  bool from_backup = false;
+  std::string survivor{};
+  bool operator==(const Rebuild&) const = default;
+};
+
 // Pauses the background load and waits for its open operations, or resumes it.
 struct SwitchLoad {
   bool on = true;
@@ -261,7 +279,7 @@ struct CompareState {
 };
 
 using Action = std::variant<Inject, Heal, Await, Invoke, Send, Receive, Bulk, ChangeMember, TransferLeadership,
-                            SwitchLoad, CompareState, Resources, Let, Assert>;
+                            MoveMember, Backup, Rebuild, SwitchLoad, CompareState, Resources, Let, Assert>;
 
 struct Step {
   Action action;
@@ -297,8 +315,9 @@ auto call_in(SomeStep& step) -> decltype(&std::get<Invoke>(step.action).call) {
   return send == nullptr ? nullptr : &send->call;
 }
 
-inline bool has_bulk(const Script& script) {
-  return std::ranges::any_of(script.steps, [](const Step& step) { return std::holds_alternative<Bulk>(step.action); });
+template <typename Kind>
+bool has_step(const Script& script) {
+  return std::ranges::any_of(script.steps, [](const Step& step) { return std::holds_alternative<Kind>(step.action); });
 }
 
 // What a step waits for, if that is a `What`; otherwise nullptr.

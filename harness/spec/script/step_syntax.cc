@@ -326,6 +326,23 @@ struct StepKeys {
     keys.add("within", transfer.within, a_duration(), "Request timeout");
   }
 
+  void operator()(MoveMember& move) const {
+    keys.add("member", move.node, a_string(), "Member to move", {.required = true});
+    keys.add("to", move.to, a_string(), "Spare or removed node whose address and name it takes", {.required = true});
+  }
+
+  void operator()(Backup& backup) const { keys.add(bare_value, backup.at, a_string(), ""); }
+
+  void operator()(Rebuild& rebuild) const {
+    keys.reject_map_if(script.has_load || !std::holds_alternative<workloads::RegisterSpec>(script.settings.workload),
+                       "only the registers that steps have written can be checked afterwards; remove `load` and "
+                       "`workload`, and use `bulk` with `wait: no` for concurrent writes");
+    if (!rebuild.from_backup) return void(keys.add(bare_value, rebuild.survivor, a_string(), ""));
+    std::string backup;
+    keys.add(bare_value, backup, a_word("backup", {"latest"}), "");
+    keys.show("latest");
+  }
+
   void operator()(SwitchLoad& load) const {
     keys.reject_map_if(!script.has_load, "the scenario has no background load; add the top-level key load");
     keys.add(bare_value, load.on, a_choice("load action", {{"pause", false}, {"resume", true}}), "");
@@ -391,6 +408,12 @@ std::vector<StepSyntax> make_step_syntaxes() {
   add("start", Heal{Heal::Kind::start}, "Restart killed or stopped nodes");
   add("resume", Heal{Heal::Kind::resume}, "Resume paused nodes");
   add("member", ChangeMember(), "[Change the membership](#membership-changes-and-leadership-transfers)");
+  add("move", MoveMember(), "Give a member a [new address](../guides/operations.md#move-a-member)");
+  add("backup", Backup(), "Take a [backup](../guides/operations.md#backup-and-restore) at this node");
+  add("restore", Rebuild{.from_backup = true},
+      "Replace the cluster with one that is restored from the `latest` backup");
+  add("recover", Rebuild(),
+      "Lose all nodes but this one, and [recover](../guides/operations.md#forced-recovery) from it");
   add("load", SwitchLoad(), "Pause or resume the [background load](#background-load)");
   add("save-state", CompareState{{}, true}, "Save a sample of the [state](#state-after-a-restart) of these nodes");
   add("same-state", CompareState(), "Compare the state of these nodes with the last `save-state`");
@@ -410,6 +433,7 @@ int form_of(const Action& action) {
   if (const auto* assertion = std::get_if<Assert>(&action)) return assertion->is_assumption;
   if (const auto* let = std::get_if<Let>(&action)) return let->only_reports;
   if (const auto* state = std::get_if<CompareState>(&action)) return state->is_baseline;
+  if (const auto* rebuild = std::get_if<Rebuild>(&action)) return rebuild->from_backup;
   if (const auto* heal = std::get_if<Heal>(&action)) return static_cast<int>(heal->kind);
   return 0;
 }

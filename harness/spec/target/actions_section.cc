@@ -51,12 +51,15 @@ ValueType<SetupStep> an_action_request(void (*describe)(Keys&, SetupStep&, const
 
 }  // namespace
 
+ValueType<std::vector<SetupStep>> an_action_step_list(const Allowed& allowed) {
+  return a_list(an_action_request(describe_action_step, allowed), R"([{http: "http://${ip}:80/compact"}])");
+}
+
 void describe_actions(Keys& keys, Target& target) {
   const auto type = a_section<ActionSpec>([&target](Keys& inner, ActionSpec& action) {
     Allowed allowed = of_node;
     if (inner.has("points")) allowed.names.emplace_back("point");
-    const auto steps =
-        a_list(an_action_request(describe_action_step, allowed), R"([{http: "http://${ip}:80/compact"}])");
+    const auto steps = an_action_step_list(allowed);
     inner.add("role", action.role, a_role_name(target), "Role at whose nodes the action runs",
               {.by_default = "the group under test"});
     inner.add("do", action.steps, steps, "Requests to send in order, once each", {.required = true});

@@ -206,7 +206,51 @@ std::optional<Lack> lack_of_start(const Target& target, const Venue& venue) {
   return lack_unless_empty(venue.gaps.contains(Facility::simulator) ? venue.gaps.at(Facility::simulator) : "", machine);
 }
 
+// ordeal handles the nodes' files itself, and checks the result with its own clients.
+std::optional<Lack> lack_of_operation(const Target& target, const Venue& venue, const std::string& key, bool is_defined,
+                                      const std::set<std::string>& programs = {}) {
+  if (!is_defined) return key_unless(false, key);
+  if (target.is_volatile || !target.roles.empty()) {
+    return Lack{Lack::Kind::excluded, fmt::format("`{}` is not supported together with `{}`", key,
+                                                  target.is_volatile ? "storage: memory" : "roles")};
+  }
+  if (venue.is_on_hosts)
+    return Lack{Lack::Kind::mode, fmt::format("`{}` works only on this machine; remove `hosts`", key)};
+  for (const std::string& program : programs) {
+    if (target.missing_programs.contains(program))
+      return Lack{Lack::Kind::machine, fmt::format("`{}` needs the program {}, which was not found", key, program)};
+  }
+  return Capabilities(target).lack_of(Capability::send_requests);
+}
+
+void add_programs(const std::vector<SetupStep>& steps, std::set<std::string>& programs) {
+  for (const SetupStep& step : steps) {
+    if (step.question.way == ProbeSpec::Way::command) programs.insert(step.question.command.front());
+  }
+}
+
 }  // namespace
+
+std::set<std::string> programs_run_by(const RebuildSpec& rebuild) {
+  std::set<std::string> programs;
+  add_programs(rebuild.before_start, programs);
+  add_programs(rebuild.after_start, programs);
+  return programs;
+}
+
+std::set<std::string> programs_run_by(const BackupSpec& backup) {
+  std::set<std::string> programs = programs_run_by(backup.restore);
+  add_programs(backup.save, programs);
+  return programs;
+}
+
+std::optional<std::chrono::nanoseconds> step_down_limit(const Target& target,
+                                                        const std::map<std::string, std::string>& knobs) {
+  for (const auto& [knob, choice] : knobs) {
+    if (!target.knobs.at(knob).at(choice).keeps_step_down) return std::nullopt;
+  }
+  return target.steps_down_within;
+}
 
 // A server behind a template may read the padding as octal, or fail to parse so long a number. RESP is binary-safe.
 std::uint64_t max_value_bytes(const Target& target) {
@@ -310,6 +354,15 @@ std::optional<Lack> Capabilities::lack_of(Capability capability) const {
     case Capability::cut_off_clients:
       return lack_unless_empty(venue_.gaps.contains(Facility::namespaces) ? venue_.gaps.at(Facility::namespaces) : "",
                                Lack::Kind::machine);
+    case Capability::restore_backup:
+      return lack_of_operation(target, venue_, "backup", target.backup.has_value(),
+                               programs_run_by(target.backup.value_or(BackupSpec())));
+    case Capability::recover_quorum:
+      return lack_of_operation(target, venue_, "recover", target.recover.has_value(),
+                               programs_run_by(target.recover.value_or(RebuildSpec())));
+    case Capability::move_member:
+      if (target.move && !target.members) return key_unless(false, "members");
+      return lack_of_operation(target, venue_, "move", target.move.has_value());
     case Capability::measure_resources:
       if (venue_.is_simulated != true) break;
       return Lack{

@@ -4,7 +4,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,7 +32,10 @@ enum class Capability : std::uint8_t {
   detect_corruption,
   read_log_index,
   cut_off_clients,
-  measure_resources
+  measure_resources,
+  restore_backup,
+  recover_quorum,
+  move_member
 };
 struct RequestNeed {
   std::string f, read_mode = "linearizable";  // as for why_not_able()
@@ -100,6 +105,12 @@ bool can_delete(const Target& target);
 std::vector<std::string> missing_features(const MachineGaps& gaps);
 // The part of the target file that works only with namespaces; empty: none.
 std::string_view need_for_namespaces(const Target& target);
+// The programs that these operations run as commands.
+std::set<std::string> programs_run_by(const BackupSpec& backup);
+std::set<std::string> programs_run_by(const RebuildSpec& rebuild);
+// The target's `steps-down-within`, unless one of the knob choices suspends it.
+std::optional<std::chrono::nanoseconds> step_down_limit(const Target& target,
+                                                        const std::map<std::string, std::string>& knobs);
 // The time that one test command may take; 0: the target has none.
 std::chrono::nanoseconds command_time_limit(const Target& target);
 

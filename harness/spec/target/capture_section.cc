@@ -40,6 +40,12 @@ CaptureNames capture_names(const YamlNode& target) {
       for (const char* key : {"do", "undo"}) add_steps(action.value, key);
     }
   }
+  const YamlNode* backup = find(target, "backup");
+  if (backup != nullptr) add_steps(*backup, "save");
+  for (const YamlNode* rebuild : {find(target, "recover"), backup != nullptr ? find(*backup, "restore") : nullptr}) {
+    if (rebuild == nullptr) continue;
+    for (const char* key : {"before-start", "after-start"}) add_steps(*rebuild, key);
+  }
   for (const YamlNode& step : steps) {
     const YamlNode* capture = find(step, "capture");
     if (capture == nullptr) continue;

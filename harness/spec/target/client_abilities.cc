@@ -29,6 +29,8 @@ std::string why_not_able_by_templates(const ClientTemplates& templates, const st
     return "cannot run transactions: request templates support only single-key requests";
   }
   if (f == "watch") return "cannot watch: request templates do not support streaming responses";
+  if (workloads::is_lease_request(f) && templates.leases.empty())
+    return fmt::format("cannot use leases: the target file does not define {}.lease", section);
   if (f == "delete" && !templates.erase) {
     return fmt::format("cannot delete keys: the target file does not define {}.delete", section);
   }
@@ -103,7 +105,7 @@ std::string why_not_able(const ClientSpec& client, const std::string& f, const s
     return "cannot send or poll records: logs need an adapter";
   switch (client.kind) {
     case ClientKind::raftd:
-      return "";
+      return workloads::is_lease_request(f) ? "cannot use leases: raftd has no keys that expire" : "";
     case ClientKind::adapter:
       return why_not_able_by_adapter(client, f == "cas-absent" ? "cas" : f, read_mode);
     case ClientKind::etcd_v3:

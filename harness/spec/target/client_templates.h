@@ -66,9 +66,10 @@ struct OperationTemplate {
 struct ClientTemplates {
   std::map<std::string, OperationTemplate> reads;  // by read mode; always contains "linearizable"
   OperationTemplate write;
-  std::optional<OperationTemplate> cas;         // a cas that expects a value
-  std::optional<OperationTemplate> cas_absent;  // a cas that expects that the key does not exist
-  std::optional<OperationTemplate> erase{};     // `delete` in the target file
+  std::optional<OperationTemplate> cas;               // a cas that expects a value
+  std::optional<OperationTemplate> cas_absent;        // a cas that expects that the key does not exist
+  std::optional<OperationTemplate> erase{};           // `delete` in the target file
+  std::map<std::string, OperationTemplate> leases{};  // grant, attach, renew and revoke; or none
   Protocol protocol = Protocol::http;
   KeyFormat keys = KeyFormat::any;
   std::string until = "\n";  // for lines: a regular expression that matches the end of a response

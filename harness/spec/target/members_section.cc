@@ -59,11 +59,21 @@ void describe_member_list(Keys& keys, MemberList& list) {
   keys.add_section("learner", learner, "How to identify non-voting members", {.by_default = "all members vote"});
 }
 
+void describe_refusal(Keys& keys, Refusal& refusal) {
+  keys.add("message", refusal.message, a_string(), "A string in the response", {.required = true, .shorthand = true});
+  keys.add("when", refusal.needs_quorum_at_risk, a_choice("condition", {{"always", false}, {"quorum-at-risk", true}}),
+           "With `quorum-at-risk`, only while so many voters are down that the others would be no majority of a "
+           "cluster with one more voter");
+}
+
 }  // namespace
 
 void describe_change(Keys& keys, ChangeRequest& request) {
   describe_probe(keys, request.question, member_request_hint, "POST", of_node_and_member);
   keys.add("matches", request.matches, a_node_pattern(), "Regular expression that the response must match");
+  keys.add("refusals", request.refusals,
+           a_list(a_section<Refusal>(describe_refusal), "[too many learners]", Items::any_number),
+           "[Documented refusals](../guides/operations.md#requests-that-must-work) of a legal request");
 }
 
 void describe_members(Keys& keys, MemberRequests& members) {

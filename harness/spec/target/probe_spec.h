@@ -38,10 +38,18 @@ struct ProbeSpec {
   bool operator==(const ProbeSpec&) const = default;
 };
 
+// A response with which the system may keep rejecting a legal request.
+struct Refusal {
+  std::string message{};
+  bool needs_quorum_at_risk = false;  // only while the healthy voters would be no majority with one more voter
+  bool operator==(const Refusal&) const = default;
+};
+
 // Something that a node is asked to do. It is done if the node answers, over HTTP with a status from 200 to 299.
 struct ChangeRequest {
   ProbeSpec question;
   std::string matches{};  // a regular expression that the answer must contain, too; empty: any answer will do
+  std::vector<Refusal> refusals{};
   bool operator==(const ChangeRequest&) const = default;
 };
 

@@ -138,6 +138,8 @@ void describe_knob_choice(Keys& keys, KnobChoice& choice) {
     choice.arguments = knob_words_of(*list);
   if (const Given map = keys.add("environment", map_shape(a_string()), "Additional environment variables"))
     choice.environment = read_environment(*map);
+  keys.add("steps-down", choice.keeps_step_down, a_boolean(),
+           "With `false`, `steps-down-within` does not apply to runs with this choice");
   const Given since = keys.add("since", map_shape(list_shape(a_string(), true)),
                                "Arguments that replace `extra-args`, by the first [version](#version) that needs them");
   if (!since) return;
@@ -258,6 +260,8 @@ void describe_upgrade(Keys& keys, Target& target) {
     other.environment = read_environment(*map);
   keys.reject_map_if(other == unchanged,
                      "the upgrade changes nothing; specify binary, command, extra-args or environment");
+  keys.add("downgrade", other.allows_downgrade, a_boolean(),
+           "Whether the first version can read the data of the other, so that generated tests may return to it");
 }
 
 void describe_start(Keys& keys, Target& target) {
@@ -361,6 +365,7 @@ void describe_target(Keys& keys, Target& target) {
   describe_limits(keys, target);
   describe_topology(keys, target);
   describe_actions(keys, target);
+  describe_operations(keys, target);
   describe_test(keys, target);
 }
 

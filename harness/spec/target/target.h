@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,7 @@
 #include "harness/spec/schema/document.h"
 #include "harness/spec/target/client_spec.h"
 #include "harness/spec/target/member_requests.h"
+#include "harness/spec/target/operations_spec.h"
 #include "harness/spec/target/probe_spec.h"
 #include "harness/spec/target/raft_events_spec.h"
 #include "harness/spec/target/roles.h"
@@ -33,6 +35,7 @@ struct KnobChoice {
   std::vector<std::string> arguments{};
   std::map<std::string, std::string> environment{};
   std::map<std::string, std::vector<std::string>> since{};  // other arguments, by the first version that needs them
+  bool keeps_step_down = true;                              // false: it disables what makes a leader step down
   bool operator==(const KnobChoice&) const = default;
 };
 using Knobs = std::map<std::string, std::map<std::string, KnobChoice>>;
@@ -52,6 +55,7 @@ struct OtherVersion {
   std::map<std::string, std::string> environment{};  // added to that of the target
   std::optional<ImageSpec> image{};                  // set if the target has one
   std::string running_version{};                     // as in Target
+  bool allows_downgrade = false;                     // generated tests may return to the first version
   bool operator==(const OtherVersion&) const = default;
 };
 
@@ -179,6 +183,11 @@ struct Target {
   std::optional<ChangeRequest> transfer;  // asks the leader to hand the leadership to ${member.id}
   std::optional<MemberRequests> members;
   std::optional<OtherVersion> upgrade{};
+  std::optional<std::chrono::nanoseconds> stops_within{}, steps_down_within{};  // nullopt: the system sets no limit
+  std::optional<BackupSpec> backup{};
+  std::optional<RebuildSpec> recover{};
+  std::optional<MoveSpec> move{};
+  std::set<std::string> missing_programs{};  // of those that `backup` and `recover` run; set when a test is imported
   GrowthAllowance growth{};
   std::optional<RaftEventsSpec> raft_events{};
   Knobs knobs;

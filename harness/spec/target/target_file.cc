@@ -105,7 +105,7 @@ void extend(Document& document, const YamlNode& base_name, const fs::path& file,
     taken(base, "calibration");
   if (const YamlNode* ties = find(base, "tied-to"); ties != nullptr && find(document.root, "tied-to") == nullptr) {
     for (const Entry& tie : std::vector(ties->entries)) {
-      if (find(document.root, tie.key) == nullptr) continue;
+      if (tie.key == "extra-args" ? !words : find(document.root, tie.key) == nullptr) continue;
       for (const YamlNode& key : tie.value.items) taken(base, key.text);
     }
   }

@@ -21,6 +21,7 @@ ValueType<std::string> an_http_method();
 ValueType<std::string> a_grpc_method();  // as a path: "/kv.Store/Get"
 ValueType<std::string> a_url_path();
 ValueType<std::string> a_role_name(const Target& target);
+ValueType<std::vector<SetupStep>> an_action_step_list(const Allowed& allowed);
 ValueType<ResponseField> a_response_field();
 ValueType<std::vector<ResponseRule>> a_rule_list(Protocol protocol, const std::vector<std::string_view>& outcomes);
 ValueType<ClientTemplates> a_client_section(Protocol protocol);
@@ -51,7 +52,8 @@ void describe_ports(Keys& keys, Target& target);         // after `member`; also
 void describe_limits(Keys& keys, Target& target);        // after `client` and the timeouts
 void describe_topology(Keys& keys, Target& target);      // after all keys that roles and groups replace
 void describe_actions(Keys& keys, Target& target);       // after `roles`
-void describe_test(Keys& keys, Target& target);          // after `client` and `calibration`
+void describe_operations(Keys& keys, Target& target);
+void describe_test(Keys& keys, Target& target);  // after `client` and `calibration`
 
 // For a target that generates no certificates: rejects ${tls.ca}, ${tls.cert} and ${tls.key}.
 void reject_tls_variables(const YamlNode& node);

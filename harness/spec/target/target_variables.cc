@@ -11,6 +11,7 @@
 
 #include "harness/spec/schema/plain_text.h"
 #include "harness/spec/schema/suggestion.h"
+#include "harness/spec/target/operations_spec.h"
 #include "harness/transport/url.h"
 
 namespace ordeal::harness {
@@ -219,6 +220,7 @@ std::string substitute(std::string_view text, const NodeVariables& variables, co
     if (name == "scratch") return data_of(commands_directory, variables);
     if (name == "point") return "point";  // only for validation, since an action replaces it beforehand
     if (name == "node-dir") return std::filesystem::path(variables.data).parent_path();
+    if (name == "backup") return std::filesystem::path(variables.data).parent_path() / backup_file;
     if (name == "index") return std::to_string(variables.id - 1);
     if (name == "node-count") return std::to_string(variables.cluster.size());
     if (name.starts_with("tls.")) return tls_path(name, variables);

@@ -29,6 +29,9 @@ const TemplateKind write_kind{{"key", "value"}, {"ok", "fail", "info", "not-lead
 const TemplateKind delete_kind = read_kind;
 const TemplateKind cas_absent_kind{{"key", "value"}, {"ok", "mismatch", "fail", "info", "not-leader", "impossible"}};
 const TemplateKind cas_kind{{"key", "value", "expected"}, cas_absent_kind.outcomes};
+const TemplateKind grant_kind{{"ttl"}, write_kind.outcomes};
+const TemplateKind attach_kind{{"key", "value", "lease"}, write_kind.outcomes};
+const TemplateKind lease_kind{{"lease"}, write_kind.outcomes};
 
 // Checks that the text uses only variables in `allowed`, and adds those that it uses to `used`.
 std::string text_template(const Setting& setting, const VariableNames& allowed, std::set<std::string>& used) {
@@ -132,7 +135,7 @@ void require_variables(const Setting& setting, Protocol protocol, const Variable
   const auto lacks = [&](const char* name) {
     return std::ranges::count(variables, std::string_view(name)) > 0 && !used.contains(name);
   };
-  for (const char* needed : {"key", "value"}) {
+  for (const char* needed : {"key", "value", "ttl", "lease"}) {
     if (lacks(needed)) refuse(setting, fmt::format("the request does not use ${{{}}}; add it to {}", needed, payload));
   }
   if (lacks("expected") && !used.contains("version")) {
@@ -143,7 +146,7 @@ void require_variables(const Setting& setting, Protocol protocol, const Variable
 
 void describe_request(Keys& keys, OperationTemplate& request, const TemplateKind& kind, const Common& common) {
   const Protocol protocol = common.protocol;
-  const bool is_read = &kind == &read_kind, is_http = protocol == Protocol::http;
+  const bool is_read = &kind == &read_kind || &kind == &grant_kind, is_http = protocol == Protocol::http;
   VariableNames variables = kind.variables;
   if (keys.has("version")) variables.emplace_back("version");
   const std::set<std::string> used = describe_payload(keys, request, protocol, variables);
@@ -235,6 +238,16 @@ void describe_templates(Keys& keys, ClientTemplates& templates, Protocol protoco
   if (!templates.cas) keys.reject({"cas-absent"}, "requires cas; add cas, or remove this key");
   keys.add("cas-absent", templates.cas_absent, request(cas_absent_kind),
            "Write that succeeds only if the key does not exist; without it, `register` creates keys with `write`");
+  const auto lease = [&](Keys& inner) {
+    const auto add = [&](const char* name, const TemplateKind& kind, std::string_view help) {
+      inner.add(name, templates.leases[name], request(kind), help, {.required = true});
+    };
+    add("grant", grant_kind, "Request that creates a lease of at least `${ttl}` seconds; its `value` locates the ID");
+    add("attach", attach_kind, "Request that writes a key, which is deleted when `${lease}` ends");
+    add("renew", lease_kind, "Request that starts the TTL of `${lease}` again, and fails if the lease has ended");
+    add("revoke", lease_kind, "Request that ends `${lease}`");
+  };
+  keys.add_section("lease", lease, "Requests for the [`lease` workload](../guides/operations.md#leases)");
   for (const std::string_view name : {"read-lease", "read-follower", "read-local"}) {
     if (OperationTemplate read;
         keys.add(name, read, request(read_kind), "Read for this value of the plan's `workload.read`"))

@@ -25,7 +25,7 @@ using script::Script;
 // blame the target. In an outage, the steps that require service still may.
 Script tolerating_changes(Script script, bool is_outage, const Target& target) {
   const auto limit = 4 * script::election_timeout(script, target) + std::chrono::milliseconds(500);
-  const bool moves_data = has_bulk(script);
+  const bool moves_data = script::has_step<script::Bulk>(script);
   script.exploratory = true;
   script.strict = script.strict && is_outage;
   std::erase_if(script.steps, [](const auto& step) { return std::holds_alternative<script::Assert>(step.action); });

@@ -8,6 +8,7 @@
 #include "harness/batch/import/test_importer.h"
 #include "harness/batch/run_batch.h"
 #include "harness/record/directory/simulation_file.h"
+#include "harness/run/load/run_adapter.h"
 #include "harness/run/measure_target.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/target/capabilities.h"
@@ -42,7 +43,63 @@ RunSpec short_run(const TargetCheck& check, const std::string& name, bool is_sim
   return source.run(1);
 }
 
+struct OperationTest {
+  const char* name;
+  bool is_declared;
+  std::string settings, steps;
+  std::string_view check{};  // whose summary describes a success
+};
+
+std::vector<OperationTest> operation_tests(const Target& target) {
+  const std::string writes = "{bulk: {at: L, writes: 20}}";
+  const auto step_down =
+      std::chrono::ceil<std::chrono::seconds>(target.steps_down_within.value_or(std::chrono::seconds(0)));
+  const bool has_leases = Capabilities(target).can(LoadNeed{workloads::LeaseSpec()});
+  return {
+      {"backup", target.backup.has_value(), "", fmt::format("{0}, {{backup: L}}, {0}, {{restore: latest}}", writes)},
+      {"recover", target.recover.has_value(), "", writes + ", {recover: L}"},
+      {"move", target.move.has_value(), "spares: 1", writes + ", {move: {member: F, to: spare1}}"},
+      {"upgrade", target.upgrade.has_value(), "",
+       writes + ", {upgrade: {as: new, nodes: [L, F], keep: true}}, {heal: new}"},
+      {"step-down", step_down.count() > 0, "",
+       fmt::format("{{partition: {{isolate: leader, duration: {}s}}}}", step_down.count() + 1), "step-down"},
+      {"lease", has_leases, "load: {workload: {name: lease}}", "{sleep: 16s}", "lease"}};
+}
+
+TargetTestResult result_of(const OperationTest& test, const RunOutcome& outcome,
+                           const std::filesystem::path& directory) {
+  if (!outcome.results) return {TestStatus::skipped, test.name, outcome.reason};
+  TargetTestResult result{TestStatus::passed, test.name, "it worked in a short run"};
+  if (!test.check.empty()) result = {TestStatus::skipped, test.name, "nothing was seen that could be checked"};
+  for (const checker::Finding& finding : outcome.results->findings) {
+    if (finding.check == test.check) result = {TestStatus::passed, test.name, finding.summary};
+    if (finding.verdict == checker::Verdict::valid || finding.verdict != outcome.results->verdict) continue;
+    return {TestStatus::failed, test.name, finding.summary, {}, "see " + as_typed(directory)};
+  }
+  return result;
+}
+
 }  // namespace
+
+void check_declared_operations(const TargetCheck& check, const ReportTest& report) {
+  Target target = check.target;
+  ask_adapter(target);
+  TestImporter importer;
+  for (const OperationTest& test : operation_tests(target)) {
+    if (!test.is_declared) continue;
+    const std::filesystem::path directory = check.folder / test.name, file = directory.string() + ".yaml";
+    write_file(file, fmt::format("name: {0}\ndescription: Tries `{0}` without faults\nnodes: {1}\n{2}\n"
+                                 "steps: [{{await: {{leader: L, followers: [F]}}}}, {3}]\n",
+                                 test.name, check.nodes, test.settings, test.steps));
+    const TestSource source{
+        {.format = TestFormat::scenario, .name = file, .target = check.file, .binary = check.binary},
+        std::bind_front(&TestImporter::load, &importer)};
+    RunSpec run = source.run(1);
+    run.directory = directory;
+    run_in_order({run}, [&](const RunSpec&, const RunOutcome& outcome) { report(result_of(test, outcome, directory)); },
+                 {});
+  }
+}
 
 TargetTestResult check_test_commands(const TargetCheck& check) {
   RunSpec run = short_run(check, "commands", /*is_simulated=*/false);

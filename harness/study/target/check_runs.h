@@ -13,6 +13,8 @@ namespace ordeal::harness {
 TargetTestResult check_test_commands(const TargetCheck& check);  // only for a target with `test`
 // Tries to cause the target's activities as a calibration does, and looks for their texts in all logs of the check.
 void check_activities(const TargetCheck& check, const ReportTest& report);
+// Runs a short scenario for each backup, recovery, move, upgrade, step-down and lease that the target declares.
+void check_declared_operations(const TargetCheck& check, const ReportTest& report);
 // Compares two simulations, and returns a sentence for the user.
 std::string check_determinism(const TargetCheck& check, std::chrono::seconds timeout);
 

@@ -45,17 +45,18 @@ void check_shutdown(const Target& target, NodeProcesses& cluster, const ReportTe
             fmt::format("{} exited unexpectedly: {}: {}", exit.node, exit.status, fmt::join(exit.last_lines, " | "))});
   }
   const auto start = steady_clock::now();
-  const std::vector<nemesis::Node> killed = cluster.stop_all();
+  const std::chrono::milliseconds limit = cluster.stops_within().value_or(std::chrono::seconds(5));
+  const std::vector<nemesis::Node> killed = cluster.stop_all(limit);
   const std::string signal = fmt::format("SIG{}", ::sigabbrev_np(target.stop_signal));
   if (killed.empty()) {
     report({TestStatus::passed, "stop",
             fmt::format("all nodes exited within {} of {}", duration_text(steady_clock::now() - start), signal)});
   } else {
-    report(
-        {TestStatus::skipped, "stop",
-         fmt::format("{} did not exit within 5 s of {} and had to be killed; shutdown is slow, or the server needs a "
-                     "different `stop-signal`",
-                     fmt::join(killed, ", "), signal)});
+    report({target.stops_within ? TestStatus::failed : TestStatus::skipped, "stop",
+            fmt::format(
+                "{} did not exit within {} of {} and had to be killed; the server needs a longer `stops-within` or "
+                "a different `stop-signal`",
+                fmt::join(killed, ", "), duration_text(limit), signal)});
   }
 }
 
@@ -189,6 +190,13 @@ int check_target(const TargetCheck& check) {
   const auto timeout =
       std::max(std::chrono::seconds(30), 4 * std::chrono::ceil<std::chrono::seconds>(steady_clock::now() - began));
   if (check.faults && sends_requests(check.target)) check_activities(check, print);
+  bool has_failed = false;
+  if (check.faults && sends_requests(check.target) && check.nodes > 2)
+    check_declared_operations(check, [&](const TargetTestResult& result) { has_failed |= print(result); });
+  if (has_failed) {
+    fmt::print("\nSome tests failed. Fix the target file or the server; see the FAIL lines above.\n");
+    return static_cast<int>(ExitCode::harness_failure);
+  }
   if (check.faults) fmt::print("{}\n", for_terminal(check_determinism(check, timeout)));
   std::vector<std::string> skipped;
   std::istringstream labels(skipped_file.read_at(0, skipped_file.size()));

@@ -84,6 +84,9 @@ class ClusterModel : public Builder {
 
   void maybe_change_members_during_absence();
   void add_server(bool may_reuse_address);
+  std::string next_spare() const;  // the first node that has never been a member
+  void become(const Names& new_voters,
+              const Names& lost);  // after a restore or a forced recovery, which ends all faults
   void attempt(Change kind, const std::string& node, const std::string& at, milliseconds timeout = milliseconds(100));
   void attempt_removals(const std::string& at, const Names& candidates);
   void complete(Change kind, const std::string& node, std::optional<Duration> within = {});

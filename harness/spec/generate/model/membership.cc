@@ -35,11 +35,24 @@ void ClusterModel::add_server(bool may_reuse_address) {
   const bool has_spare = std::cmp_less(started, profile.settings.nodes + profile.settings.spares);
   const bool reuses = may_reuse_address && !removed.empty() && !(has_spare && one_in(3));
   if (!is_healthy || !learners.empty() || voters.size() >= 5 || !(has_spare || reuses)) return;
-  const int number = static_cast<int>(started) + 1;
-  const std::string spare =
-      target.roles.empty() ? 'n' + std::to_string(number) : script::spare_name(number - profile.settings.nodes);
-  complete(Change::add, suspect = reuses ? random.one_of(removed) : spare);
+  complete(Change::add, suspect = reuses ? random.one_of(removed) : next_spare());
   has_new_member = true;
+}
+
+std::string ClusterModel::next_spare() const {
+  const int number = static_cast<int>(with_non_voters(voters).size()) + 1;
+  return target.roles.empty() ? 'n' + std::to_string(number) : script::spare_name(number - profile.settings.nodes);
+}
+
+void ClusterModel::become(const Names& new_voters, const Names& lost) {
+  removed = lost;
+  voters = new_voters;
+  leader = suspect = voters.front();
+  learners.clear();
+  absences.clear();
+  degradations.clear();
+  lag = 0ms;
+  has_new_member = false;
 }
 
 void ClusterModel::attempt(Change kind, const std::string& node, const std::string& at, milliseconds timeout) {

@@ -1,0 +1,120 @@
+// Decides whether the target is to blame for an administrative request that it did not carry out.
+//
+// The idea: Raft may reject any single request, for example during an election. So ordeal first heals what degrades the
+// cluster, and sees it accept a write. Then it repeats the request for the whole bound again. If the request is legal,
+// and the target file does not declare that refusal, the target has failed.
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+#include "harness/run/executor/executor.h"
+#include "nemesis/plan/voting_group.h"
+
+namespace ordeal::harness {
+namespace {
+
+constexpr std::string_view refusal_advice =
+    "If the system documents this refusal, add it to the request's `refusals` in the target file";
+
+std::string_view request_word(const script::Action& request) {
+  constexpr std::array changes{"addition", "promotion", "removal"};
+  const auto* change = std::get_if<script::ChangeMember>(&request);
+  if (change != nullptr) return changes.at(static_cast<std::size_t>(change->kind));
+  return std::holds_alternative<script::MoveMember>(request) ? "move" : "transfer";
+}
+
+}  // namespace
+
+// Unlike failed_nodes(), without those whose only problem is an undecided change.
+nemesis::Nodes Executor::impaired_nodes() const {
+  nemesis::Nodes impaired = faults_.damaged();
+  for (FaultState& fault : faults_.active()) impaired.merge(fault.aim.nodes);
+  for (const nemesis::Node& node : environment_.cluster.nodes()) {
+    if (environment_.cluster.processes(node).empty()) impaired.insert(node);
+  }
+  return impaired;
+}
+
+// Empty: a cluster with a healthy majority must carry it out.
+std::string Executor::why_refusable(const script::Action& request) const {
+  using enum script::ChangeMember::Kind;
+  const nemesis::Roster roster = faults_.roster();
+  const auto* transfer = std::get_if<script::TransferLeadership>(&request);
+  const auto* change = std::get_if<script::ChangeMember>(&request);
+  const nemesis::Node subject = node(transfer != nullptr ? transfer->to
+                                     : change != nullptr ? change->node
+                                                         : std::get<script::MoveMember>(request).node);
+  nemesis::Nodes undecided = doubtful_, after = voters(), healthy = after;
+  undecided.insert(attempted_.begin(), attempted_.end());
+  for (const auto& [node, open] : roster.open_requests) undecided.insert(node);
+  if (transfer == nullptr) undecided.erase(subject);
+  if (!undecided.empty()) return fmt::format("the membership of {} is undecided", *undecided.begin());
+  const nemesis::Nodes impaired = impaired_nodes();
+  std::erase_if(healthy, [&](const nemesis::Node& one) { return impaired.contains(one); });
+
+  if (change != nullptr && change->kind == remove) {
+    after.erase(subject);
+    if (std::ssize(after) < target_.nodes.least) return "the removal would leave too few voters";
+    return nemesis::VotingGroup(after).has_majority_in(healthy) ? "" : "no healthy majority would remain";
+  }
+  if (impaired.contains(subject)) return subject + " is not healthy";
+  if (transfer != nullptr) {
+    if (!target_.leader) return "the leader was only inferred";
+    return after.contains(subject) ? "" : subject + " is not a voter";
+  }
+  if (change == nullptr) return "";
+  if (change->kind == promote) return roster.learners.contains(subject) ? "" : subject + " is not a learner";
+  if (!roster.learners.empty()) return "the cluster has a learner already";
+  after.insert(subject);
+  return std::ssize(after) > target_.nodes.most ? "the cluster would be too large" : "";
+}
+
+// Whether the healthy voters alone would be no majority of a cluster with one more voter.
+bool Executor::is_quorum_at_risk() const {
+  nemesis::Nodes larger = voters(), healthy = larger;
+  for (const nemesis::Node& node : impaired_nodes()) healthy.erase(node);
+  if (healthy == larger) return false;
+  larger.insert("another");
+  return !nemesis::VotingGroup(larger).has_majority_in(healthy);
+}
+
+StepOutcome Executor::require_request(const script::Step& step, const std::string& missed) {
+  using enum nemesis::Reply::Declared;
+  const auto excused = [&](const std::string& why) { return StepOutcome{StepEnd::missed, missed + "; " + why}; };
+  const auto why_excused = [&]() -> std::string {
+    if (!unheeded_) return "the cluster still accepts writes";
+    if (unheeded_->declared == always || (unheeded_->declared == if_quorum_at_risk && is_quorum_at_risk()))
+      return "the target file declares this refusal";
+    const std::string why = why_refusable(step.action);
+    return why.empty() ? "" : "the target may refuse that, because " + why;
+  };
+  if (const std::string why = why_excused(); !why.empty()) return excused(why);
+  const StepOutcome again = std::visit([this](const auto& action) { return execute(action); }, step.action);
+  if (again.end == StepEnd::violated) return again;
+  if (again.end != StepEnd::timed_out || must_end())
+    return excused("when it was repeated in a cluster that accepted writes: " + again.detail);
+  if (const std::string why = why_excused(); !why.empty()) return excused(why);
+  if (!accepts_writes()) return excused("the cluster has stopped accepting writes meanwhile");
+  return {.end = StepEnd::unavailable,
+          .detail = fmt::format("{}; the request was legal, and the cluster accepted writes. {}", again.detail,
+                                refusal_advice),
+          .anomaly = fmt::format("{}-fails", request_word(step.action))};
+}
+
+// A membership fault is undone after all other faults have healed, with retries for the whole bound.
+void Executor::require_restored_membership() const {
+  const std::string refusal = faults_.roster().refusal;
+  if (refusal.empty() || !impaired_nodes().empty() || must_end() || !accepts_writes()) return;
+  environment_.recorder.record(step_event(
+      {.text = membership_restore_step,
+       .result = StepResult::failed,
+       .verdict = checker::Verdict::unavailable,
+       .detail = fmt::format("a cluster that accepted writes kept refusing to undo a membership fault: {}. {}", refusal,
+                             refusal_advice),
+       .anomaly = "membership-change-fails"}));
+}
+
+}  // namespace ordeal::harness

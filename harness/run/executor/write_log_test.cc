@@ -1,0 +1,94 @@
+#include "harness/run/executor/write_log.h"
+
+#include <gmock/gmock.h>
+
+#include <algorithm>
+#include <numeric>
+#include <random>
+#include <set>
+
+namespace ordeal::harness {
+namespace {
+
+struct TimedWrite {
+  std::string key;
+  std::int64_t value;
+  int from, to;  // seconds
+  checker::EventType type = checker::EventType::ok;
+};
+
+std::string contradiction_of(const std::vector<TimedWrite>& writes, const RegisterValues& values,
+                             const WriteLog::Source& source = {}) {
+  WriteLog log;
+  for (const TimedWrite& write : writes) {
+    const auto event = [&](checker::EventType type, int time) {
+      return checker::Event{
+          .time = std::chrono::seconds(time), .type = type, .f = "write", .key = write.key, .value = write.value};
+    };
+    log.observe(event(checker::EventType::invoke, write.from));
+    log.observe(event(write.type, write.to));
+  }
+  return log.contradiction(values, source).value_or("none");
+}
+
+TEST(WriteLog, AcceptsOnlyAStateThatItsSourceCanHaveSeen) {
+  using namespace std::chrono_literals;
+  using enum checker::EventType;
+  const std::vector<TimedWrite> writes{{"x", 1, 0, 1}, {"y", 2, 2, 3},       {"x", 3, 4, 5},
+                                       {"y", 4, 6, 7}, {"x", 5, 8, 9, info}, {"y", 6, 10, 11, fail}};
+  const struct {
+    RegisterValues values;
+    WriteLog::Source source;
+    std::string says;
+  } cases[] = {
+      {{{"x", {}}, {"y", {}}}, {}, "none"},
+      {{{"x", 1}, {"y", 2}}, {.from = 3s, .to = 4s}, "none"},
+      {{{"x", 1}, {"y", 2}}, {.from = 6s}, "lost write: key x holds 1, although the later write of 3"},
+      {{{"x", 3}, {"y", 2}}, {.to = 3s}, "key x holds 3, whose write began at 4.000 s, after"},
+      {{{"x", 1}, {"y", 4}}, {}, "the lost writes are not a suffix"},
+      {{{"x", 3}, {"y", 4}}, {.from = 20s}, "none"},
+      {{{"x", 5}, {"y", 4}}, {.from = 20s}, "none"},
+      {{{"x", 2}}, {}, "unexpected value: key x holds 2"},
+      {{{"y", 6}}, {}, "unexpected value: key y holds 6"},
+      {{{"x", 1}, {"y", 6}}, {.has_uncommitted_writes = true}, "none"},
+  };
+  for (const auto& one : cases)
+    EXPECT_THAT(contradiction_of(writes, one.values, one.source), testing::StartsWith(one.says));
+}
+
+// The reference: the states after each prefix of each order that respects real time.
+std::set<std::pair<std::int64_t, std::int64_t>> reachable_states(const std::vector<TimedWrite>& writes) {
+  std::set<std::pair<std::int64_t, std::int64_t>> states{{0, 0}};
+  std::vector<std::size_t> order(writes.size());
+  std::iota(order.begin(), order.end(), 0);
+  do {
+    std::pair<std::int64_t, std::int64_t> state;
+    for (auto next = order.begin(); next != order.end(); ++next) {
+      const TimedWrite& write = writes[*next];
+      if (std::any_of(next, order.end(), [&](std::size_t later) { return writes[later].to < write.from; })) break;
+      (write.key == "x" ? state.first : state.second) = write.value;
+      states.insert(state);
+    }
+  } while (std::ranges::next_permutation(order).found);
+  return states;
+}
+
+TEST(WriteLog, AgreesWithATrialOfAllOrders) {
+  std::mt19937 random(1);
+  const auto value_of = [](std::int64_t number) { return number == 0 ? checker::Value() : checker::Value(number); };
+  for (int round = 0; round < 200; ++round) {
+    std::vector<TimedWrite> writes;
+    for (std::int64_t value = 1; value <= 5; ++value) {
+      const int from = 2 * static_cast<int>(random() % 8);
+      writes.push_back({random() % 2 == 0 ? "x" : "y", value, from, from + 1 + 2 * static_cast<int>(random() % 3)});
+    }
+    const auto states = reachable_states(writes);
+    for (std::int64_t pair = 0; pair < 36; ++pair) {
+      const std::string found = contradiction_of(writes, {{"x", value_of(pair / 6)}, {"y", value_of(pair % 6)}});
+      ASSERT_EQ(found == "none", states.contains({pair / 6, pair % 6})) << round << " " << pair << " " << found;
+    }
+  }
+}
+
+}  // namespace
+}  // namespace ordeal::harness
