@@ -23,7 +23,7 @@ full_packages=("${install_packages[@]}" "${packaging_packages[@]}" default-jdk-h
 if grep -qsx ID=debian /etc/os-release; then full_packages+=(chromium chromium-driver python3-selenium); fi
 
 # Servers, which are only unpacked under build/, because Debian would start them at every boot.
-test_servers=(etcd-server)
+test_servers=(etcd-server etcd-client)
 full_servers=(redis-server redis-sentinel zookeeper nats-server openvswitch-common
   munge slurmctld slurmd slurm-client openssh-server)
 full_server_programs=(redis-server redis-sentinel nats-server ovsdb-server munged slurmctld slurmd sbatch sshd)

@@ -41,6 +41,8 @@ type fsm struct {
 	state state
 }
 
+func newFSM() *fsm { return &fsm{state: state{Values: map[string]string{}}} }
+
 // ApplyBatch also receives configuration entries. Without them, a membership change would
 // block snapshots until the next write.
 func (f *fsm) ApplyBatch(entries []*raft.Log) []any {

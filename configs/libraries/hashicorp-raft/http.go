@@ -40,6 +40,8 @@ func (s *server) routes() http.Handler {
 	mux.Handle("GET /kv/{key}", handler(s.read))
 	mux.Handle("PUT /kv/{key}", handler(s.write))
 	mux.Handle("GET /status", handler(s.status))
+	mux.Handle("POST /backup", handler(s.backUp))
+	mux.Handle("POST /restore", handler(s.restore))
 	mux.Handle("PUT /members/{id}", handler(s.addLearner))
 	mux.Handle("POST /members/{id}/promote", s.withMember(func(m raft.Server) raft.Future {
 		return s.raft.AddVoter(m.ID, m.Address, 0, timeout)
@@ -99,6 +101,7 @@ func (s *server) write(_ http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+// addLearner changes only the address if the server is a member already.
 func (s *server) addLearner(_ http.ResponseWriter, r *http.Request) error {
 	var body struct{ Address raft.ServerAddress }
 	if json.NewDecoder(r.Body).Decode(&body) != nil {

@@ -18,6 +18,7 @@ var (
 	httpAddress     = flag.String("http", "127.0.0.1:8100", "address for clients")
 	dataDir         = flag.String("data", "data", "data directory")
 	join            = flag.Bool("join", false, "wait to be added to an existing cluster")
+	recoverCluster  = flag.Bool("recover", false, "make the servers in --cluster the only members")
 	electionMillis  = flag.Uint("election-timeout-ms", 500, "election timeout in milliseconds")
 	snapshotEntries = flag.Uint64("snapshot-entries", 8192, "number of entries between snapshots")
 	batchEntries    = flag.Int("batch-entries", 64, "number of entries in an append request")
@@ -55,7 +56,11 @@ func run() error {
 	if err != nil {
 		return err
 	}
-	if !*join {
+	if *recoverCluster {
+		if err := raft.RecoverCluster(config(), newFSM(), store, store, store, transport, initial); err != nil {
+			return err
+		}
+	} else if !*join {
 		// The first entry has no leader, so it bypasses the events.
 		err := raft.BootstrapCluster(config(), store.BoltStore, store.BoltStore, store, transport, initial)
 		if err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
@@ -65,7 +70,7 @@ func run() error {
 	if err := store.reportStart(); err != nil {
 		return err
 	}
-	machine := &fsm{state: state{Values: map[string]string{}}}
+	machine := newFSM()
 	node, err := raft.NewRaft(config(), machine, store, store, store, transport)
 	if err != nil {
 		return err
