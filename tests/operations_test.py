@@ -1,0 +1,160 @@
+#!/usr/bin/env python3
+"""Tests each operation of docs/guides/operations.md with a broken server and its correct twin: operations_test.py ORDEAL"""
+import shutil
+import sys
+
+from verdict_laws_test import STORE, URL, Project, main
+
+VALID, FAILED, INCONCLUSIVE = 0, 1, 2
+LEADER = {"await": {"leader": "L", "followers": ["F", "G"]}}
+
+
+def write(key, value, at="n1"):
+    return {"invoke": {"at": at, "key": key, "write": value}}
+
+
+class Operations(Project):
+    def steps(self, *steps, **keys):
+        return self.scenario(LEADER, *steps, nodes=3, **keys)
+
+    def simulate(self, code, test, says=""):
+        super().simulate(code, test)
+        run = self.root / "store/latest"
+        self.assertIn(says, (run / "ordeal.log").read_text() + (run / "results.json").read_text())
+
+
+class Store(Operations):
+    def setUp(self):
+        super().setUp()
+        shutil.copy(STORE.with_name("operated_store.py"), self.root)
+        self.describe()
+
+    def describe(self, may_lag=False):
+        member, expired = "${member.id}", [{"is": "fail", "status": 410, "error": "lease-expired"}]
+        read = {"url": "/read/${key}", "value": "text", "responses": [{"is": "absent", "status": 404}]}
+        self.save("target", {
+            "binary": sys.executable, "calibration": "off", "elects-within": "2s", "election-timeout": "100ms",
+            "command": ["${binary}", "-IS", "${here}/operated_store.py", "${id}", "${ip}", "${first.ip}", "${data}",
+                        "${nodes:{id}={ip}}"],
+            "ready": {"http": URL + "status", "within": "3s"}, "endpoint": "${ip}:8100",
+            "leader": {"http": URL + "status", "field": "role", "equals": "leader", "term": "term"},
+            "members": {"list": {"http": URL + "list", "id": "id", "learner": {"field": "voter", "equals": "false"},
+                                 "node": {"field": "address", "equals": "${member.ip}"}},
+                        "add": {"http": URL + f"add/{member}/${{member.ip}}"},
+                        "promote": {"http": URL + f"promote/{member}"}, "remove": {"http": URL + f"remove/{member}"}},
+            "move": {"http": URL + f"move/{member}/${{member.ip}}"},
+            "backup": {"save": [{"http": URL + "backup${backup}"}], "may-lag": may_lag,
+                       "restore": {"after-start": [{"http": URL + "restore${backup}"}]}},
+            "recover": {"extra-args": ["--recover"]},
+            "client": "http",
+            "http": {"write": {"url": "/write/${key}/${value}"}, "read": read, "read-local": read,
+                     "lease": {"grant": {"url": "/grant/${ttl}", "value": "text"},
+                               "attach": {"url": "/attach/${key}/${value}/${lease}"},
+                               "renew": {"url": "/renew/${lease}", "responses": expired},
+                               "revoke": {"url": "/revoke/${lease}"}}}})
+
+    def try_traits(self, test, rows):
+        for trait, code, says in rows:
+            with self.subTest(trait=trait):
+                self.build(trait)
+                self.simulate(code, test, says)
+
+    def restore(self):
+        return self.steps(write("a", 1), write("b", 2), write("c", 3), {"backup": "F"}, write("b", 4),
+                          {"restore": "latest"}, {"invoke": {"at": "n2", "key": "b", "read": "linearizable"}},
+                          write("b", 5))
+
+    def test_a_restored_cluster_holds_what_was_acknowledged_before_the_backup(self):
+        self.try_traits(self.restore(), [(None, VALID, "3 of 3 keys have a value"),
+                                         ("backup-lags", FAILED, "lost write: key c holds nil"),
+                                         ("restore-does-nothing", FAILED, "lost write: key a holds nil")])
+
+    def test_a_backup_that_may_lag_loses_only_a_suffix(self):
+        self.describe(may_lag=True)
+        self.try_traits(self.restore(), [("backup-lags", VALID, "2 of 3 keys have a value"),
+                                         ("backup-has-hole", FAILED, "the lost writes are not a suffix: key a"),
+                                         ("restore-does-nothing", INCONCLUSIVE, "no key has a value")])
+
+    def test_a_survivor_keeps_its_data_forgets_the_other_members_and_accepts_new_ones(self):
+        test = self.steps(write("a", 1), write("b", 2), {"recover": "n1"}, {"member": {"add": "n2", "at": "n1"}},
+                          {"member": {"promote": "n2", "at": "n1"}}, write("a", 3, at="n2"))
+        self.try_traits(test, [(None, VALID, "the members are n1"), ("recovery-forgets", FAILED, "lost write: key a"),
+                               ("recovery-keeps-members", FAILED, "steps/recover-leaves-other-members/"),
+                               ("recovery-panics", FAILED, "panic: cannot recover")])
+
+    def test_a_learner_that_moves_stays_a_learner(self):
+        test = self.steps({"member": {"add": "spare1", "at": "L"}}, {"move": {"member": "spare1", "to": "spare2"}},
+                          {"member": {"promote": "spare2", "at": "L"}}, write("a", 1, at="spare2"), spares=2)
+        self.try_traits(test, [(None, VALID, ""), ("move-promotes", FAILED, "became a voter without a promotion")])
+
+    def test_a_key_lasts_as_long_as_its_lease(self):
+        test = self.plan(18, workload={"name": "lease", "ttl": 1, "keys": 2}, rate=10, clients=3, nodes=1)
+        self.try_traits(test, [(None, VALID, "no lease ended early or came back"),
+                               ("expires-early", FAILED, "a lease with a TTL of 1 s expired early"),
+                               ("never-expires", FAILED, "a lease with a TTL of 1 s did not expire"),
+                               ("renews-ended", FAILED, "a lease was renewed after it had")])
+
+    def test_targets_check_tries_each_operation(self):
+        self.build("recovery-keeps-members")
+        self.describe()
+        self.expect(255, "targets", "check", "./target.yaml", says="ok +backup .* FAIL +recover .* ok +move .* ok +lease")
+
+
+class Raftd(Operations):
+    def raftd(self, **keys):
+        self.save("target", {"extends": "raftd", **keys})
+
+    def slow_raftd(self, seconds):
+        """A launcher that takes this long to shut down."""
+        script = f'trap "sleep {seconds}; exit" TERM; (trap "" TERM; exec "$@") & sleep 9999 & wait; wait'
+        return ["sh", "-c", script, "sh", "${binary}", "--id=${id}",
+                "--cluster=${nodes:{id}={ip}:7100}", "--client-address=${ip}:8100", "--data=${data}"]
+
+    def test_a_stop_waits_as_long_as_the_target_allows(self):
+        test = self.steps(write("a", 1, at="L"), {"stop": "F"}, {"start": "F"}, write("a", 2, at="L"))
+        for limit, code, says in [("9s", VALID, ""), ("6s", FAILED, "did not shut down within `stops-within`"),
+                                  (None, VALID, "1 stop needed SIGKILL")]:
+            with self.subTest(limit=limit):
+                self.raftd(command=self.slow_raftd(7), **{"stops-within": limit})
+                self.simulate(code, test, says)
+
+    def test_an_upgrade_waits_for_each_node_and_fails_if_one_cannot_start(self):
+        test = self.steps(write("a", 1, at="L"), {"upgrade": {"nodes": ["L", "F", "G"], "as": "new", "keep": True}},
+                          {"heal": "new"}, {"await": {"leader": "M"}}, write("a", 2, at="M"))
+        for first, code, says in [("sleep 7", VALID, ""), ("echo unknown format; exit 1", FAILED, "unknown format"),
+                                  ("sleep 9999", FAILED, "served no linearizable read")]:
+            with self.subTest(first=first):
+                self.raftd(upgrade={"command": ["sh", "-c", first + '; exec "$@"', *self.slow_raftd(0)[3:]]})
+                self.simulate(code, test, says)
+                started = [file.read_text().count("\n") for file in self.root.glob("store/latest/nodes/*/starts.jsonl")]
+                self.assertEqual(started, [2, 2, 2])
+
+    def test_a_leader_that_is_cut_off_steps_down(self):
+        test = self.steps(write("a", 1, at="L"), {"cut": {"between": "L", "and": ["F", "G"], "duration": "3s"}})
+        for arguments, code, says in [(None, VALID, "no leader claimed to lead for more than"),
+                                      (["--no-check-quorum"], FAILED, "still claimed to lead")]:
+            with self.subTest(arguments=arguments):
+                self.raftd(**{"extra-args": arguments, "steps-down-within": "2s"})
+                self.simulate(code, test, says)
+
+    def test_a_legal_request_succeeds_unless_its_refusal_is_declared(self):
+        refuses = {"http": URL + "no-such-page"}
+        requests = [({"transfer": {"from": "L", "to": "F"}}, lambda keys: {"transfer": keys}),
+                    ({"member": {"add": "spare1", "at": "L", "within": "2s"}}, lambda keys: {"members": {"add": keys}})]
+        for step, described in requests:
+            test = self.steps(write("a", 1, at="L"), step, spares=1, exploratory=True, strict=True)
+            for keys, code, says in [
+                    ({}, VALID, ""), (refuses, FAILED, "the request was legal"),
+                    ({**refuses, "refusals": ["unknown_path"]}, INCONCLUSIVE, "the target file declares this refusal"),
+                    ({**refuses, "refusals": [{"message": "unknown_path", "when": "quorum-at-risk"}]}, FAILED, "was legal")]:
+                with self.subTest(step=step, keys=keys):
+                    self.raftd(**described(keys))
+                    self.simulate(code, test, says)
+
+    def test_a_transfer_to_a_node_that_is_down_may_fail(self):
+        self.raftd()
+        self.simulate(INCONCLUSIVE, self.steps({"kill": "F"}, {"transfer": {"from": "L", "to": "F"}}), "is not healthy")
+
+
+if __name__ == "__main__":
+    main()

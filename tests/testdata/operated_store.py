@@ -1,0 +1,146 @@
+"""A store for operations_test.py, with members, backups and leases. n1 keeps the state, and the others are its proxies.
+
+    operated_store.py ID ADDRESS PRIMARY DATA MEMBERS [--recover]
+
+It is correct, except for what the file traits.txt beside it lists.
+"""
+import json
+import os
+import socket
+import sys
+import threading
+import time
+
+TRAITS = set(open(os.path.dirname(__file__) + "/traits.txt").read().split())
+ID, ADDRESS, PRIMARY, DATA, MEMBERS = sys.argv[1:6]
+PORT = 8100
+
+
+def load(path):
+    with open(path) as file:
+        return json.load(file)
+
+
+def dump(value, path):
+    with open(path + ".new", "w") as file:
+        json.dump(value, file)
+        file.flush()
+        os.fsync(file.fileno())
+    os.rename(path + ".new", path)
+    directory = os.open(os.path.dirname(path) or ".", os.O_RDONLY)
+    os.fsync(directory)
+    os.close(directory)
+
+
+class Primary:
+    def __init__(self):
+        founders = {number: {"id": number, "address": address, "voter": True}
+                    for number, address in (member.split("=") for member in MEMBERS.split(","))}
+        self.values, self.members = load("state") if os.path.exists("state") else ({}, founders)
+        self.earlier = dict(self.values)  # before the last write
+        self.leases, self.keys, self.lock = [], {}, threading.Lock()
+        if "--recover" in sys.argv:
+            if "recovery-keeps-members" not in TRAITS:
+                self.members = founders
+            if "recovery-forgets" in TRAITS:
+                self.values = {}
+            if "recovery-panics" in TRAITS:
+                sys.exit("panic: cannot recover")
+        self.store()
+
+    def store(self):
+        dump([self.values, self.members], "state")
+        return 200, "-"
+
+    def write(self, key, value):
+        self.earlier = dict(self.values)
+        self.values[key] = value
+        return self.store()
+
+    def read(self, key):
+        if key in self.keys:
+            return (200, "1") if self.is_alive(self.keys[key]) else (404, "-")
+        return (200, self.values[key]) if key in self.values else (404, "-")
+
+    def list(self):
+        return 200, json.dumps(list(self.members.values()))
+
+    def add(self, number, address):
+        self.members[number] = {"id": number, "address": address, "voter": False}
+        return self.store()
+
+    def promote(self, number):
+        self.members[number]["voter"] = True
+        return self.store()
+
+    def remove(self, number):
+        self.members.pop(number, None)
+        return self.store()
+
+    def move(self, number, address):
+        self.members[number]["address"] = address
+        self.members[number]["voter"] |= "move-promotes" in TRAITS
+        return self.store()
+
+    def backup(self, *path):
+        values = dict(self.earlier if "backup-lags" in TRAITS else self.values)
+        if "backup-has-hole" in TRAITS:
+            del values[next(key for key in values if key.endswith("a"))]
+        dump(values, "/" + "/".join(path))
+        return 200, "-"
+
+    def restore(self, *path):
+        self.values = {} if "restore-does-nothing" in TRAITS else load("/" + "/".join(path))
+        return self.store()
+
+    def is_alive(self, lease):
+        return time.monotonic() < self.leases[lease]["end"]
+
+    def grant(self, ttl):
+        lifetime = int(ttl) * (0.5 if "expires-early" in TRAITS else 1000 if "never-expires" in TRAITS else 1)
+        self.leases.append({"lifetime": lifetime, "end": time.monotonic() + lifetime})
+        return 200, str(len(self.leases) - 1)
+
+    def attach(self, key, _value, lease):
+        self.keys[key] = int(lease)
+        return 200, "-"
+
+    def renew(self, lease):
+        if not self.is_alive(int(lease)):
+            return (200 if "renews-ended" in TRAITS else 410), "-"
+        self.leases[int(lease)]["end"] = time.monotonic() + self.leases[int(lease)]["lifetime"]
+        return 200, "-"
+
+    def revoke(self, lease):
+        self.leases[int(lease)]["end"] = 0
+        return 200, "-"
+
+
+def respond(path):
+    _, verb, *arguments = path.split("/")
+    if verb == "status":
+        return 200, json.dumps({"role": "leader" if primary else "follower", "term": 1})
+    if primary:
+        with primary.lock:
+            return getattr(primary, verb)(*arguments)
+    with socket.create_connection((PRIMARY, PORT), 2) as peer, peer.makefile() as stream:
+        peer.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
+        lines = stream.read().splitlines()
+        return int(lines[0].split()[1]), lines[-1]
+
+
+def serve(peer):
+    with peer, peer.makefile() as stream:
+        try:
+            head = list(iter(lambda: stream.readline().strip(), ""))
+            status, body = respond(head[0].split()[1])
+            peer.sendall(f"HTTP/1.0 {status} -\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+        except (OSError, IndexError):
+            pass  # the client sees the connection close
+
+
+os.chdir(DATA)
+primary = Primary() if ID == "1" else None
+listener = socket.create_server((ADDRESS, PORT))
+while True:
+    threading.Thread(target=serve, args=(listener.accept()[0],), daemon=True).start()
