@@ -17,6 +17,7 @@ nav:
       - guides/install.md
       - guides/test-your-system.md
       - guides/test-a-raft-library.md
+      - guides/operations.md
       - guides/roles-and-groups.md
       - guides/maelstrom.md
       - guides/write-an-adapter.md

@@ -172,7 +172,7 @@ def stale_blocks(file: Path, ordeal: str, write: bool) -> list[str]:
 
 
 def undocumented_keys(ordeal: str) -> list[str]:
-    manual = "".join(file.read_text() for file in MANUAL.glob("reference/*.md"))
+    manual = "".join(file.read_text() for file in MANUAL.glob("*/*.md"))
     return [f"docs/reference: no table has the {kind} key {key}; add a block for its section"
             for kind in sorted(set(re.findall(r"begin: ordeal schema (\S+)", manual)))
             for key in sorted(key_tables.undocumented(json.loads(output_of(ordeal, "schema", kind)), manual))]
