@@ -121,13 +121,23 @@ class Raftd(Operations):
     def test_an_upgrade_waits_for_each_node_and_fails_if_one_cannot_start(self):
         test = self.steps(write("a", 1, at="L"), {"upgrade": {"nodes": ["L", "F", "G"], "as": "new", "keep": True}},
                           {"heal": "new"}, {"await": {"leader": "M"}}, write("a", 2, at="M"))
-        for first, code, says in [("sleep 7", VALID, ""), ("echo unknown format; exit 1", FAILED, "unknown format"),
-                                  ("sleep 9999", FAILED, "served no linearizable read")]:
+        for first, code, says, replaced in [
+                ("sleep 7", VALID, "", 3), ("sleep 12", INCONCLUSIVE, "an upgrade was not completed", 1),
+                ("echo unknown format; exit 1", FAILED, "unknown format", 1),
+                ("sleep 9999", FAILED, "served no linearizable read", 1)]:
             with self.subTest(first=first):
                 self.raftd(upgrade={"command": ["sh", "-c", first + '; exec "$@"', *self.slow_raftd(0)[3:]]})
                 self.simulate(code, test, says)
-                started = [file.read_text().count("\n") for file in self.root.glob("store/latest/nodes/*/starts.jsonl")]
-                self.assertEqual(started, [2, 2, 2])
+                starts = sum(file.read_text().count("\n") for file in self.root.glob("store/latest/nodes/*/starts.jsonl"))
+                self.assertEqual(starts, 3 + replaced)
+
+    def test_the_search_finds_a_version_that_discards_the_data_of_the_old_one(self):
+        for first, code in [("true", VALID), ("test -e ../upgraded || rm -rf ${data}/*; touch ../upgraded", FAILED)]:
+            with self.subTest(first=first):
+                script = f'cd ${{data}}; {first}; exec "$@"'
+                self.raftd(upgrade={"command": ["sh", "-c", script, *self.slow_raftd(0)[3:]]}, status=None, members=None,
+                           transfer=None, **{"steps-down-within": None})
+                self.expect(code, "scenario", "operations", "--deterministic", "--seed=1", "--test-count=4")
 
     def test_a_leader_that_is_cut_off_steps_down(self):
         test = self.steps(write("a", 1, at="L"), {"cut": {"between": "L", "and": ["F", "G"], "duration": "3s"}})

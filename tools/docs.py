@@ -130,6 +130,20 @@ def fault_lists(table: str) -> str:
     return "".join(f"**{', '.join(names)}**\n\n{items}\n" for items, names in titles.items())
 
 
+def workload_lists(table: str) -> str:
+    """The workloads, and then each option once, under the names of all workloads that have it."""
+    groups = grouped_lists(table, lambda name, text: f"- {name}: {text}\n")
+    owners: dict[str, list[str]] = {}
+    for title, items in list(groups.items())[1:]:
+        for item in items:
+            owners.setdefault(item, []).append(title.removeprefix("options of "))
+    lists: dict[str, str] = {}
+    for item, names in sorted(owners.items(), key=lambda entry: -len(entry[1])):
+        title = "all workloads" if len(names) == len(groups) - 1 else ", ".join(names)
+        lists[title] = lists.get(title, "") + item
+    return "".join(groups[""]) + "".join(f"\n**Options of {title}**\n\n{items}" for title, items in lists.items())
+
+
 def without_faults(faults: str, steps: str) -> str:
     """Replaces the rows that the list of faults repeats."""
     is_fault = {row: row.split(" | ")[-1] in faults for row in steps.splitlines()}
@@ -151,6 +165,7 @@ def regenerated(text: str, ordeal: str) -> str:
             content = help_sections(ordeal) if command == "help" else output_of(ordeal, command, *arguments)
         layouts: dict[str, Callable[[str], str]] = {
             "list faults --markdown": fault_lists,
+            "list workloads --markdown": workload_lists,
             "list scenarios --markdown": scenario_list,
             "schema scenario steps": partial(without_faults, output_of(ordeal, "list", "faults", "--markdown")),
         }

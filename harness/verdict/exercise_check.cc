@@ -101,8 +101,8 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
     missing.push_back({fmt::format("a power failure could not discard all unsynced writes ({:.400})", weakened->note),
                        weakened->missed_nodes});
   }
-  if (const auto partial = std::ranges::find(faults, true, &FaultSpan::spared_nodes); partial != faults.end())
-    missing.push_back({fmt::format("an upgrade did not replace all of its nodes ({:.400})", partial->note)});
+  if (std::ranges::any_of(faults, &FaultSpan::spared_nodes))
+    missing.push_back({"an upgrade was not completed, because a node was not ready within `ready.within`"});
   if (const auto killed = std::ranges::count(faults, true, &FaultSpan::needed_kill); killed > 0) {
     missing.push_back({fmt::format("{} needed SIGKILL, so the end of the shutdown was not tested; set `stops-within` "
                                    "in the target file to wait longer",

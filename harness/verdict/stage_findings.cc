@@ -60,7 +60,8 @@ Finding finding_of_crash(const NodeExit& exit) {
                              : fmt::format("{} exited after {} with the declared message \"{}\": {}", exit.node, time,
                                            exit.declared_message, crash_text(exit));
   if (exit.was_overdue)
-    sentence = fmt::format("{} did not shut down within `stops-within`, and was killed after {}", exit.node, time);
+    sentence =
+        fmt::format("{} did not shut down within `stops-within`, and was killed {} into the run", exit.node, time);
   if (crash_report(exit).cause.empty() && !exit.last_lines.empty())
     sentence += fmt::format("; its last line was: {:.200}", exit.last_lines.back());
   Finding finding{check_name(CheckKind::exits), Verdict::unavailable, sentence, {sentence}};

@@ -21,5 +21,16 @@
       <artifactId>snappy-java</artifactId>
       <version>1.1.10.5</version>
     </dependency>
+    <!-- So does the AdminServer. -->
+    <dependency>
+      <groupId>org.eclipse.jetty</groupId>
+      <artifactId>jetty-servlet</artifactId>
+      <version>9.4.56.v20240826</version>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>2.15.2</version>
+    </dependency>
   </dependencies>
 </project>

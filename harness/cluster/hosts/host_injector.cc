@@ -124,7 +124,7 @@ class HostInjector final : public nemesis::Injector {
     return findings.evidence();
   }
 
-  // Each agent responds when its own node is ready again.
+  // Each agent responds when its own node is ready again, or has missed its limit.
   Evidence roll(std::uint64_t id, const nemesis::Fault& fault, const nemesis::Aim& aim, Struck& struck) {
     std::vector<Node> order(aim.nodes.begin(), aim.nodes.end());
     nemesis::Draw(aim.draw).shuffle(order);
@@ -132,7 +132,9 @@ class HostInjector final : public nemesis::Injector {
     for (const Node& node : order) {
       struck.nodes.push_back(node);
       answers.emplace_back(node, ask_to_inject(id, fault, share_of(aim, node), node));
-      answers.back().second.wait();
+      const Evidence so_far = sum_of(answers);
+      if (std::ranges::any_of(so_far.counts, [](const auto& count) { return count.first == "nodes_not_upgraded"; }))
+        break;
     }
     return sum_of(answers);
   }

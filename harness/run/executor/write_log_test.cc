@@ -53,7 +53,7 @@ TEST(WriteLog, AcceptsOnlyAStateThatItsSourceCanHaveSeen) {
       {{{"x", 1}, {"y", 6}}, {.has_uncommitted_writes = true}, "none"},
   };
   for (const auto& one : cases)
-    EXPECT_THAT(contradiction_of(writes, one.values, one.source), testing::StartsWith(one.says));
+    EXPECT_THAT(contradiction_of(writes, one.values, one.source), ::testing::StartsWith(one.says));
 }
 
 // The reference: the states after each prefix of each order that respects real time.

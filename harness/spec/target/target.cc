@@ -387,7 +387,8 @@ std::map<std::string, std::string> read_environment(const Setting& setting, cons
 
 void describe_files(Keys& keys, std::vector<NodeFile>& files) {
   const auto file = a_section<NodeFile>(describe_node_file);
-  const Given map = keys.add("files", map_shape(file), "[Files](target.md#files) to write before a node starts");
+  const Given map =
+      keys.add("files", map_shape(file), "[Files](../reference/target.md#files) to write before a node starts");
   if (!map) return;
   for (const Entry& entry : entries_of(*map, R"(specify paths and contents, such as "${data}/myid": "${id}")")) {
     const Setting value{entry.value, map->path + "." + quotable(entry.key)};

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "checker/pipeline/check_kind.h"
 #include "harness/batch/import/test_importer.h"
 #include "harness/batch/run_batch.h"
 #include "harness/record/directory/simulation_file.h"
@@ -46,35 +47,46 @@ RunSpec short_run(const TargetCheck& check, const std::string& name, bool is_sim
 struct OperationTest {
   const char* name;
   bool is_declared;
-  std::string settings, steps;
-  std::string_view check{};  // whose summary describes a success
+  std::vector<std::string> steps;
+  std::string settings{};
+  const char* success = "it worked in a short run";  // unless a check of the same name has a summary
 };
 
 std::vector<OperationTest> operation_tests(const Target& target) {
-  const std::string writes = "{bulk: {at: L, writes: 20}}";
-  const auto step_down =
-      std::chrono::ceil<std::chrono::seconds>(target.steps_down_within.value_or(std::chrono::seconds(0)));
-  const bool has_leases = Capabilities(target).can(LoadNeed{workloads::LeaseSpec()});
-  return {
-      {"backup", target.backup.has_value(), "", fmt::format("{0}, {{backup: L}}, {0}, {{restore: latest}}", writes)},
-      {"recover", target.recover.has_value(), "", writes + ", {recover: L}"},
-      {"move", target.move.has_value(), "spares: 1", writes + ", {move: {member: F, to: spare1}}"},
-      {"upgrade", target.upgrade.has_value(), "",
-       writes + ", {upgrade: {as: new, nodes: [L, F], keep: true}}, {heal: new}"},
-      {"step-down", step_down.count() > 0, "",
-       fmt::format("{{partition: {{isolate: leader, duration: {}s}}}}", step_down.count() + 1), "step-down"},
-      {"lease", has_leases, "load: {workload: {name: lease}}", "{sleep: 16s}", "lease"}};
+  using std::chrono::seconds;
+  const seconds step_down = std::chrono::ceil<seconds>(target.steps_down_within.value_or(seconds(0)));
+  const std::string partition = fmt::format("partition: {{isolate: leader, duration: {}s}}", step_down.count() + 1);
+  return {{"backup",
+           target.backup.has_value(),
+           {"backup: L", "bulk: {at: L, writes: 20}", "backup: L", "bulk: {at: L, writes: 20}", "restore: latest"}},
+          {"recover", target.recover.has_value(), {"recover: L"}},
+          {"move", target.move.has_value(), {"move: {member: F, to: spare1}"}, "spares: 1"},
+          {"upgrade", target.upgrade.has_value(), {"upgrade: {as: new, nodes: [L, F], keep: true}", "heal: new"}},
+          {"step-down", step_down.count() > 0, {partition}, "", "no node claimed to lead while it was cut off"},
+          {"lease",
+           Capabilities(target).can(LoadNeed{workloads::LeaseSpec()}),
+           {"sleep: 12s"},
+           "load: {workload: {name: lease}}"}};
 }
 
+// Only a step that has missed its state makes an inconclusive run the fault of the target file.
 TargetTestResult result_of(const OperationTest& test, const RunOutcome& outcome,
                            const std::filesystem::path& directory) {
-  if (!outcome.results) return {TestStatus::skipped, test.name, outcome.reason};
-  TargetTestResult result{TestStatus::passed, test.name, "it worked in a short run"};
-  if (!test.check.empty()) result = {TestStatus::skipped, test.name, "nothing was seen that could be checked"};
+  using checker::Verdict;
+  if (!outcome.results) {
+    return {outcome.end == RunEnd::rejected ? TestStatus::skipped : TestStatus::failed, test.name, outcome.reason};
+  }
+  TargetTestResult result{TestStatus::passed, test.name, test.success};
   for (const checker::Finding& finding : outcome.results->findings) {
-    if (finding.check == test.check) result = {TestStatus::passed, test.name, finding.summary};
-    if (finding.verdict == checker::Verdict::valid || finding.verdict != outcome.results->verdict) continue;
-    return {TestStatus::failed, test.name, finding.summary, {}, "see " + as_typed(directory)};
+    if (finding.check == test.name) result = {TestStatus::passed, test.name, finding.summary};
+    if (finding.verdict == Verdict::valid || finding.verdict != outcome.results->verdict) continue;
+    const bool has_failed =
+        finding.verdict >= Verdict::unavailable || checker::check_kind(finding.check) == checker::CheckKind::steps;
+    return {has_failed ? TestStatus::failed : TestStatus::skipped,
+            test.name,
+            finding.summary,
+            {},
+            "see " + as_typed(directory)};
   }
   return result;
 }
@@ -88,9 +100,9 @@ void check_declared_operations(const TargetCheck& check, const ReportTest& repor
   for (const OperationTest& test : operation_tests(target)) {
     if (!test.is_declared) continue;
     const std::filesystem::path directory = check.folder / test.name, file = directory.string() + ".yaml";
-    write_file(file, fmt::format("name: {0}\ndescription: Tries `{0}` without faults\nnodes: {1}\n{2}\n"
-                                 "steps: [{{await: {{leader: L, followers: [F]}}}}, {3}]\n",
-                                 test.name, check.nodes, test.settings, test.steps));
+    write_file(file, fmt::format("name: {0}\ndescription: Tries `{0}` once\nnodes: {1}\n{2}\nsteps:\n"
+                                 "  - await: {{leader: L, followers: [F]}}\n  - bulk: {{at: L, writes: 20}}\n  - {3}\n",
+                                 test.name, check.nodes, test.settings, fmt::join(test.steps, "\n  - ")));
     const TestSource source{
         {.format = TestFormat::scenario, .name = file, .target = check.file, .binary = check.binary},
         std::bind_front(&TestImporter::load, &importer)};

@@ -7,6 +7,7 @@
 #include "harness/cluster/commands/test_template.h"
 #include "harness/cluster/probes/node_probe.h"
 #include "harness/spec/target/capabilities.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 
@@ -115,6 +116,12 @@ std::string faults_text(const Target& target) {
   for (const auto& [name, action] : target.actions)
     text += line("action", fmt::format("{}: {}", name, as_said(action.steps.back().question)));
   text += line("upgrade", upgrade_text(target));
+  if (target.backup) text += line("backup", target.backup->may_lag ? "may lag" : "holds every acknowledged write");
+  if (target.recover) text += line("recover", "from one survivor");
+  if (target.move)
+    text += line("move", target.move->request ? as_said(target.move->request->question) : "without a request");
+  if (target.stops_within) text += line("stops", "within " + duration_text(*target.stops_within));
+  if (target.steps_down_within) text += line("steps down", "within " + duration_text(*target.steps_down_within));
   for (const auto& [knob, choices] : target.knobs) {
     std::vector<std::string> names;
     for (const auto& choice : choices) names.push_back(choice.first);

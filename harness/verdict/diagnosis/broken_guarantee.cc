@@ -20,6 +20,7 @@ BrokenGuarantee guarantee_by_anomaly(const RunFailure& failure) {
     return BrokenGuarantee{failure.symptom, "", words.empty() ? subject : subject + ": " + words, distance};
   };
   if (failure.is_of(CheckKind::raft)) return own("A rule of Raft is broken", 0);
+  if (failure.anomaly == "slow-shutdown") return {failure.symptom, "", "A node does not shut down in time", 0};
   if (failure.kind == FailureKind::crash) return own("A node crashes", 0);
   if (failure.kind == FailureKind::alarm) return own("A node reports an error", 0);
   if (failure.kind == FailureKind::outage) return {"outage", "", "The cluster does not serve or converge", 0};

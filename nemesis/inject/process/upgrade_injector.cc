@@ -64,6 +64,7 @@ class UpgradeInjector final : public Injector {
     bool ran = false;      // it ran before and after
     bool changed = false;  // it runs something else
     bool waits = false;    // it has not been ready with its present version yet, and keeps that
+    bool is_late = false;  // it was ready before, and has missed the target's limit
   };
 
   void turn(std::uint64_t id, const Node& node, bool keep);
@@ -136,6 +137,7 @@ UpgradeInjector::Rolled UpgradeInjector::roll(std::uint64_t id, const Node& node
       was_ready ? cluster_.ready_within() : std::min(cluster_.ready_within(), unready_node_bound);
   if (const auto why = cluster_.why_not_ready(node, bound)) {
     findings.note(fmt::format("{} with {}: {}", node, version, *why));
+    rolled.is_late = was_ready;
   } else {
     unproven_.erase(node);
   }
@@ -144,7 +146,7 @@ UpgradeInjector::Rolled UpgradeInjector::roll(std::uint64_t id, const Node& node
   rolled.changed = after && *after != *before;
   if (rolled.changed) {
     findings.count(other ? "nodes_turned" : "nodes_turned_back", 1);
-    findings.note(fmt::format("{} runs {}: {}", node, version, difference(*before, *after)));
+    findings.note(fmt::format("{} runs {}: {:.200}", node, version, difference(*before, *after)));
   } else {
     findings.note(node + (after ? " restarted with the same binary, arguments and environment" : " is not running"));
   }
@@ -168,6 +170,10 @@ Evidence UpgradeInjector::inject(std::uint64_t id, const Fault& fault, const Aim
       active.changed.insert(node);
     }
     if (rolled.waits) active.waiting.insert(node);
+    if (rolled.is_late) {  // the next restart could cost the cluster its majority
+      findings.count("nodes_not_upgraded", std::ssize(order) - std::ssize(active.nodes) + 1);
+      break;
+    }
   }
   active.evidence = findings.evidence();
   return findings.evidence();

@@ -138,18 +138,25 @@ TEST(UpgradeInjector, RestartsTheNextNodeOnlyWhenTheOneBeforeIsReady) {
   EXPECT_EQ(firsts, everybody) << "the order is drawn";
 }
 
-TEST_F(UpgradeInjectorTest, ReplacesEveryNodeAndLeavesOneThatWasNeverReadyOnItsVersion) {
-  cluster.never_ready = "n2";
-  const Evidence injected = injector->inject(1, Upgrade{}, {.nodes = everybody});
-  EXPECT_THAT(cluster.versions(), ElementsAre("2000", "2000", "2000"));
-  EXPECT_THAT(injected.note, HasSubstr("n2 with the alternate version: it says 503"));
-  EXPECT_EQ(cluster.longest_wait, cluster.ready_within());
-  injector->heal(1);
-  injector->settle(milliseconds(0));
-  EXPECT_THAT(cluster.versions(), ElementsAre("1000", "2000", "1000"));
-  cluster.never_ready.clear();
-  injector->settle(milliseconds(0));
-  EXPECT_THAT(cluster.versions(), ElementsAre("1000", "1000", "1000"));
+TEST(UpgradeInjector, EndsTheRollAtANodeThatIsLateAndLeavesThatOnItsVersionUntilItIsReady) {
+  std::set<std::int64_t> replaced;
+  for (std::uint64_t draw = 0; draw < 10; ++draw) {
+    auto [cluster, injector] = World();
+    cluster.never_ready = "n2";
+    const Evidence injected = injector->inject(1, Upgrade{}, {.nodes = everybody, .draw = draw});
+    const std::int64_t ready = std::ranges::count(cluster.versions(), "2000") - 1;
+    replaced.insert(ready);
+    EXPECT_THAT(injected.counts, Contains(Pair("nodes_not_upgraded", 3 - ready)));
+    EXPECT_THAT(injected.note, HasSubstr("n2 with the alternate version: it says 503"));
+    EXPECT_EQ(cluster.longest_wait, cluster.ready_within());
+    injector->heal(1);
+    injector->settle(milliseconds(0));
+    EXPECT_THAT(cluster.versions(), ElementsAre("1000", "2000", "1000"));
+    cluster.never_ready.clear();
+    injector->settle(milliseconds(0));
+    EXPECT_THAT(cluster.versions(), ElementsAre("1000", "1000", "1000"));
+  }
+  EXPECT_THAT(replaced, Contains(0));
 }
 
 TEST_F(UpgradeInjectorTest, CountsANodeThatItCouldNeverReplace) {

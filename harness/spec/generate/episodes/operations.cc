@@ -68,6 +68,7 @@ void restore_backup(ClusterModel& model) {
   const Names founders = node_names(model.profile.settings.nodes);
   give_members_a_past(model);
   model.add(script::Backup{model.leader});  // in case the next one fails
+  model.commit();                           // which that backup lacks
   disturb_follower(model);
   model.await_leader();
   write_in_background(model, 3s);
@@ -92,16 +93,31 @@ void recover_lost_quorum(ClusterModel& model) {
   verify_rebuilt(model, /*new_members=*/model.random.between(1, 2));
 }
 
+// In a rolling upgrade, the other nodes replace whatever a new version has lost. Here, nobody can.
+void upgrade_while_stopped(ClusterModel& model, const Names& nodes) {
+  const Names others = without(model.members(), nodes);
+  model.absences.push_back(model.fail(others, Failure::stop));
+  const Heal stop = model.fail(nodes, Failure::stop).fault;
+  model.degradations.push_back(model.inject(nemesis::Upgrade{{}, /*keep=*/true}, nodes));
+  model.heal(stop);
+}
+
 // Each version reads what the other has stored, and some nodes miss entries or crash while the versions differ.
 void roll_versions(ClusterModel& model) {
   give_members_a_past(model);
   for (int rolls = model.target.upgrade->allows_downgrade ? 2 : 1; rolls > 0; --rolls) {
     model.add(script::CompareState{model.voters, /*is_baseline=*/true});
-    const auto [first, rest] = split(model.shuffled(model.members()), model.up_to(model.members().size()));
+    const bool stops_all = model.profile.has(Failure::stop) && model.largest_minority() > 0 && model.one_in(2);
+    const std::size_t first_batch = stops_all ? 1 : model.up_to(model.members().size());
+    const auto [first, rest] = split(model.shuffled(model.members()), first_batch);
     for (const Names& nodes : {first, rest}) {
       if (nodes.empty()) continue;
-      if (model.one_in(2)) disturb_follower(model);
-      model.degradations.push_back(model.inject(nemesis::Upgrade{{}, /*keep=*/true}, nodes));
+      if (stops_all && nodes == rest) {
+        upgrade_while_stopped(model, nodes);
+      } else {
+        if (model.one_in(2)) disturb_follower(model);
+        model.degradations.push_back(model.inject(nemesis::Upgrade{{}, /*keep=*/true}, nodes));
+      }
       model.await_leader(model.progress_bound());
       model.write_batch(/*min_entries=*/32);
       model.heal_everything();
