@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests each operation of docs/guides/operations.md with a broken server and its correct twin: operations_test.py ORDEAL"""
+"""Tests each operation of an operator with a broken server and its correct twin: operations_test.py ORDEAL"""
 import shutil
 import sys
 
@@ -97,7 +97,8 @@ class Store(Operations):
     def test_targets_check_tries_each_operation(self):
         self.build("recovery-keeps-members")
         self.describe()
-        self.expect(255, "targets", "check", "./target.yaml", says="ok +backup .* FAIL +recover .* ok +move .* ok +lease")
+        self.expect(255, "targets", "check", "./target.yaml",
+                    says="ok +backup .* FAIL +recover .* ok +move .* ok +lease")
 
 
 class Raftd(Operations):
@@ -128,15 +129,15 @@ class Raftd(Operations):
             with self.subTest(first=first):
                 self.raftd(upgrade={"command": ["sh", "-c", first + '; exec "$@"', *self.slow_raftd(0)[3:]]})
                 self.simulate(code, test, says)
-                starts = sum(file.read_text().count("\n") for file in self.root.glob("store/latest/nodes/*/starts.jsonl"))
-                self.assertEqual(starts, 3 + replaced)
+                starts = self.root.glob("store/latest/nodes/*/starts.jsonl")
+                self.assertEqual(sum(file.read_text().count("\n") for file in starts), 3 + replaced)
 
     def test_the_search_finds_a_version_that_discards_the_data_of_the_old_one(self):
         for first, code in [("true", VALID), ("test -e ../upgraded || rm -rf ${data}/*; touch ../upgraded", FAILED)]:
             with self.subTest(first=first):
                 script = f'cd ${{data}}; {first}; exec "$@"'
-                self.raftd(upgrade={"command": ["sh", "-c", script, *self.slow_raftd(0)[3:]]}, status=None, members=None,
-                           transfer=None, **{"steps-down-within": None})
+                self.raftd(upgrade={"command": ["sh", "-c", script, *self.slow_raftd(0)[3:]]}, status=None,
+                           members=None, transfer=None, **{"steps-down-within": None})
                 self.expect(code, "scenario", "operations", "--deterministic", "--seed=1", "--test-count=4")
 
     def test_a_leader_that_is_cut_off_steps_down(self):
@@ -156,7 +157,8 @@ class Raftd(Operations):
             for keys, code, says in [
                     ({}, VALID, ""), (refuses, FAILED, "the request was legal"),
                     ({**refuses, "refusals": ["unknown_path"]}, INCONCLUSIVE, "the target file declares this refusal"),
-                    ({**refuses, "refusals": [{"message": "unknown_path", "when": "quorum-at-risk"}]}, FAILED, "was legal")]:
+                    ({**refuses, "refusals": [{"message": "unknown_path", "when": "quorum-at-risk"}]}, FAILED,
+                     "the request was legal")]:
                 with self.subTest(step=step, keys=keys):
                     self.raftd(**described(keys))
                     self.simulate(code, test, says)

@@ -54,8 +54,9 @@ TEST(Campaign, PlaysAPlanUnderEachFaultThatItsTargetOffers) {
 }
 
 TEST(Campaign, TheNightHasEveryWorkloadAndEveryKindOfFaultThatRaftdSupports) {
-  // raftd has neither logs nor actions.
-  std::set<std::size_t> played{workloads::WorkloadSpec(workloads::LogSpec()).index()},
+  // raftd has no logs, leases or actions.
+  std::set<std::size_t> played{workloads::WorkloadSpec(workloads::LogSpec()).index(),
+                               workloads::WorkloadSpec(workloads::LeaseSpec()).index()},
       struck{nemesis::Fault(nemesis::NamedAction()).index()};
   for (const CampaignPlan& one : parsed(read_input_file(ORDEAL_CONFIGS "/campaigns/night.yaml", "campaign")).plans) {
     if (one.is_scenario) continue;

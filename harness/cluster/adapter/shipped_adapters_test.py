@@ -104,7 +104,7 @@ class Nats(unittest.TestCase):
                 with listener.accept()[0] as connection, connection.makefile("rb") as lines:
                     connection.sendall(b'INFO {"version":"%s"}\r\nPONG\r\n' % version)
                     requests = (line.split() for line in lines if line.startswith(b"HPUB"))
-                    for body, request in zip([{}, *bodies], requests):  # the first creates the stream
+                    for body, request in zip([{"config": {}}, *bodies], requests):  # the first creates the stream
                         data = json.dumps(body).encode()
                         connection.sendall(b"MSG %s 1 %d\r\n%s\r\n" % (request[2], len(data), data))
 
@@ -126,13 +126,24 @@ class Nats(unittest.TestCase):
 
 
 class ZooKeeper(unittest.TestCase):
+    @staticmethod
+    def session(timeout: int = 6000) -> bytes:
+        return struct.pack(">iiiqi16s", 36, 0, timeout, 9, 16, bytes(16))
+
+    def test_a_renewal_succeeds_only_if_the_session_can_commit(self) -> None:
+        renew = {"f": "renew", "value": {"lease": "2000:" + "00" * 24}}
+        committed, expired = (struct.pack(">iiqi", 16, 1, 5, error) for error in (-103, -112))
+        for replies, expected in [([self.session(), committed], "ok"), ([self.session(), expired], "info error -112"),
+                                  ([self.session(timeout=0)], "fail lease-expired")]:
+            self.assertEqual(outcome("zookeeper.py", renew, replies), expected)
+
     def test_a_reply_with_another_xid_is_impossible(self) -> None:
-        session = struct.pack(">iiiq", 16, 0, 6000, 9)
+        session = self.session()
         for xid, expected in [(1, "ok"), (2, "info foreign-reply impossible"), (-1, "info error 0")]:
             self.assertEqual(outcome("zookeeper.py", WRITE, [session, struct.pack(">iiqi", 16, xid, 5, 0)]), expected)
 
     def test_a_linearizable_read_waits_for_a_committed_transaction(self) -> None:
-        session, no_node = struct.pack(">iiiq", 16, 0, 6000, 9), struct.pack(">iiqi", 16, 2, 5, -101)
+        session, no_node = self.session(), struct.pack(">iiqi", 16, 2, 5, -101)
         for error, expected in [(-103, "ok None"), (-4, "info error -4")]:
             barrier = struct.pack(">iiqi", 16, 1, 5, error)
             self.assertEqual(outcome("zookeeper.py", READ, [session, barrier, no_node]), expected)

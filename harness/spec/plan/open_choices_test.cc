@@ -213,7 +213,10 @@ TEST(DrawOpenChoices, AnyWorkloadIsEachOfThemInTurnWithItsOwnCheck) {
     ++drawn[workloads::name_of(plan.workload)];
     read_modes.insert(workloads::read_mode_of(plan.workload));
   }
-  workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) { EXPECT_GT(drawn[Spec::name], 5); });
+  workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) {
+    const bool needs_long_run = std::is_same_v<Spec, workloads::LeaseSpec>;
+    EXPECT_EQ(drawn[Spec::name] > 5, !needs_long_run) << Spec::name;
+  });
   EXPECT_THAT(read_modes, ElementsAre("any", "linearizable"));
 }
 

@@ -144,7 +144,6 @@ TEST(Compile, SaysWhatTheTargetLacks) {
   const std::pair<std::string, std::string> table[] = {
       {"  - await: L.term > 1", "no status, which line 5 needs"},
       {"  - corrupt-file: {as: c, nodes: L, kind: wipe}", "no disk.corruptible, which line 5 needs"},
-      {"  - upgrade: {as: u, nodes: L}", "line 5: the fault \"upgrade\" needs upgrade"},
       {"  - kill: {nodes: L, when: {behind: 5}}", "the event behind cannot be detected without status"},
       {"  - await: {when: {that: Leader.term > 5}}", "Leader.term > 5 cannot be detected without status"},
       {"load: {workload: {name: counter}}", "cannot increment"},
@@ -154,6 +153,16 @@ TEST(Compile, SaysWhatTheTargetLacks) {
   for (const auto& [steps, reason] : table) {
     EXPECT_THAT(compiled_for("raftd", steps).unsupported, IsEmpty());
     EXPECT_THAT(compiled_for("etcd", steps).unsupported, ElementsAre(HasSubstr(reason)));
+  }
+  const std::pair<std::string, std::string> operations[] = {
+      {"  - upgrade: {as: u, nodes: L}", "line 5: the fault \"upgrade\" needs upgrade"},
+      {"  - backup: L", "no backup, which line 5 needs"},
+      {"  - recover: L", "no recover, which line 5 needs"},
+      {"  - move: {member: L, to: n3}", "no move, which line 5 needs"},
+  };
+  for (const auto& [steps, reason] : operations) {
+    EXPECT_THAT(compiled_for("etcd", steps).unsupported, IsEmpty());
+    EXPECT_THAT(compiled_for("raft-server", steps).unsupported, ElementsAre(HasSubstr(reason)));
   }
   Target target = load_target("raftd", ORDEAL_CONFIGS);
   target.leader.reset();

@@ -169,7 +169,8 @@ TEST(TargetFile, SaysInWhatItDiffersFromTheOneThatItExtends) {
   expected.name = "raftd-snapshots";
   expected.command.insert(expected.command.end(), {"--snapshot-entries=50", "--log-tail=10"});
   expected.knobs.erase("snapshots");
-  expected.calibration.reset();  // it was measured with other arguments
+  expected.calibration.reset();        // it was measured with other arguments
+  expected.steps_down_within.reset();  // it is tied to them
   const TargetFile file = load_target_file("raftd-snapshots", ORDEAL_CONFIGS);
   EXPECT_EQ(file.target, expected);
   EXPECT_EQ(parse_target(file.yaml, "target.yaml"), expected);  // the run folder keeps it in this form

@@ -1,4 +1,4 @@
-# error: target_http_unknown_key.bad.yaml:11:3: http.truncate: unknown key; choose from headers, keys, responses, read, write, delete, cas, cas-absent, read-lease, read-follower, read-local
+# error: target_http_unknown_key.bad.yaml:11:3: http.truncate: unknown key; choose from headers, keys, responses, read, write, delete, cas, cas-absent, lease, read-lease, read-follower, read-local
 name: t
 binary: t
 command: ["${binary}"]
