@@ -81,16 +81,22 @@ void restore_backup(ClusterModel& model) {
   verify_rebuilt(model, /*new_members=*/model.one_in(2) ? 1 : 0);
 }
 
-void recover_lost_quorum(ClusterModel& model) {
-  give_members_a_past(model);
+void recover_from_survivor(ClusterModel& model) {
   const std::string survivor = model.random.one_of(model.voters);
   if (survivor != model.leader && model.largest_minority() > 0 && model.one_in(4)) model.take_out({survivor});
   model.one_in(3) ? write_in_background(model, 2s) : model.commit();
   model.wait(200ms, 500ms);
-  if (model.absences.empty() && model.one_in(2)) model.kill(model.members());
+  if (model.absences.empty() && !model.one_in(3)) model.kill(model.members());
   model.add(script::Rebuild{.survivor = survivor});
   model.become({survivor}, without(model.with_non_voters(model.voters), {survivor}));
   verify_rebuilt(model, /*new_members=*/model.random.between(1, 2));
+}
+
+// The second survivor may be a member that joined after the first recovery, or one whose log holds such joins.
+void recover_lost_quorum(ClusterModel& model) {
+  model.one_in(2) ? give_members_a_past(model) : model.add(dense_writes(model, 48));
+  recover_from_survivor(model);
+  if (model.voters.size() > 1) recover_from_survivor(model);
 }
 
 // In a rolling upgrade, the other nodes replace whatever a new version has lost. Here, nobody can.
@@ -153,16 +159,21 @@ void transfer_under_writes(ClusterModel& model) {
   }
 }
 
-void move_member(ClusterModel& model) {
-  if (model.target.members->promote && model.one_in(2)) grow(model, /*promotes=*/false);
-  const std::string moved = model.learners.empty() ? model.random.one_of(model.voters) : model.learners.front();
-  const std::string spare = model.next_spare();
-  model.add(script::MoveMember{moved, spare});
-  for (Names* nodes : {&model.voters, &model.learners}) std::ranges::replace(*nodes, moved, spare);
-  model.removed.push_back(moved);
-  model.suspect = spare;
+void move_member(ClusterModel& model, const std::string& moved, const std::string& to) {
+  model.add(script::MoveMember{moved, to});
+  for (Names* nodes : {&model.voters, &model.learners}) std::ranges::replace(*nodes, moved, to);
+  model.removed = joined(without(model.removed, {to}), {moved});
+  model.suspect = to;
   model.await_leader();
   model.require_catch_up();
+}
+
+// The voter takes the address that the learner has left, which the other nodes may still associate with it.
+void move_learner_and_voter(ClusterModel& model) {
+  if (model.target.members->promote) grow(model, /*promotes=*/false);
+  for (const std::string& learner : Names(model.learners)) move_member(model, learner, model.next_spare());
+  const std::string voter = model.random.one_of(model.voters);
+  move_member(model, voter, model.removed.empty() ? model.next_spare() : Names(model.removed).front());
   model.verify();
 }
 
@@ -198,12 +209,12 @@ using OperationLoad = OperationSettings::Load;
 constexpr OperationCase operation_cases[]{
     {{"forced recovery", Case::recovery | Case::kills, 3}, recover_lost_quorum, {.load = OperationLoad::none}},
     {{"backup and restore", Case::backup | Case::kills, 2}, restore_backup, {.load = OperationLoad::none}},
-    {{"moved members", Case::moves | Case::peers, 2}, move_member, {}},
+    {{"moved members", Case::moves | Case::peers, 2}, move_learner_and_voter, {}},
     {{"leases", Case::leases}, disturb_leases, {.load = OperationLoad::leases}},
     {{"membership changes with a node down", Case::members | Case::kills | Case::five_nodes},
      change_members_with_one_down,
      {.nodes = 4}},
-    {{"upgrades", Case::upgrades, 2}, roll_versions, {}},
+    {{"upgrades", Case::upgrades}, roll_versions, {}},
     {{"stepping down", Case::step_down | Case::peers}, cut_off_leader, {}},
     {{"transfers under writes", Case::transfer | Case::peers}, transfer_under_writes, {}},
 };
