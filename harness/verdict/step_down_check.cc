@@ -14,11 +14,11 @@
 namespace ordeal::harness {
 
 void StepDownCheck::observe(const checker::Event& event) {
-  if (std::optional<checker::Affected> fault = checker::affected_by(event)) {
+  if (const std::optional<checker::Affected> fault = checker::affected_by(event)) {
     if (fault->voters) voters_ = fault->voters->nodes;
     auto& faults = event.f == nemesis::Partition::name ? partitions_ : other_faults_;
     faults.erase(fault->fault);
-    if (!fault->nobody()) faults.emplace(fault->fault, *std::move(fault));
+    if (!fault->nobody()) faults.emplace(fault->fault, *fault);
     std::erase_if(cut_off_since_, [this](const auto& one) { return !is_cut_off(one.first); });
     for (const std::string& node : voters_) {
       if (is_cut_off(node)) cut_off_since_.try_emplace(node, event.time);

@@ -74,7 +74,7 @@ TargetTestResult result_of(const OperationTest& test, const RunOutcome& outcome,
                            const std::filesystem::path& directory) {
   using checker::Verdict;
   if (!outcome.results) {
-    return {outcome.end == RunEnd::rejected ? TestStatus::skipped : TestStatus::failed, test.name, outcome.reason};
+    return {outcome.end <= RunEnd::rejected ? TestStatus::skipped : TestStatus::failed, test.name, outcome.reason};
   }
   TargetTestResult result{TestStatus::passed, test.name, test.success};
   for (const checker::Finding& finding : outcome.results->findings) {

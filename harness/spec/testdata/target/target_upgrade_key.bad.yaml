@@ -1,4 +1,4 @@
-# error: target_upgrade_key.bad.yaml:8:11: upgrade.flags: unknown key; choose from image, binary, command, extra-args, environment
+# error: target_upgrade_key.bad.yaml:8:11: upgrade.flags: unknown key; choose from image, binary, command, extra-args, environment, downgrade
 name: x
 binary: x
 command: ["${binary}"]
