@@ -214,8 +214,11 @@ TEST(DrawOpenChoices, AnyWorkloadIsEachOfThemInTurnWithItsOwnCheck) {
     read_modes.insert(workloads::read_mode_of(plan.workload));
   }
   workloads::Workloads::for_each([&]<typename Spec>(std::type_identity<Spec>) {
-    const bool needs_long_run = std::is_same_v<Spec, workloads::LeaseSpec>;
-    EXPECT_EQ(drawn[Spec::name] > 5, !needs_long_run) << Spec::name;
+    if (std::is_same_v<Spec, workloads::LeaseSpec>) {  // it needs a long run
+      EXPECT_EQ(drawn[Spec::name], 0);
+    } else {
+      EXPECT_GT(drawn[Spec::name], 5) << Spec::name;
+    }
   });
   EXPECT_THAT(read_modes, ElementsAre("any", "linearizable"));
 }

@@ -141,7 +141,9 @@ TEST(Compile, KeepsTheOraclesAsTheyAreWritten) {
 }
 
 TEST(Compile, SaysWhatTheTargetLacks) {
-  const std::pair<std::string, std::string> table[] = {
+  const struct {
+    std::string steps, reason, supporting = "raftd", lacking = "etcd";
+  } table[] = {
       {"  - await: L.term > 1", "no status, which line 5 needs"},
       {"  - corrupt-file: {as: c, nodes: L, kind: wipe}", "no disk.corruptible, which line 5 needs"},
       {"  - kill: {nodes: L, when: {behind: 5}}", "the event behind cannot be detected without status"},
@@ -149,20 +151,14 @@ TEST(Compile, SaysWhatTheTargetLacks) {
       {"load: {workload: {name: counter}}", "cannot increment"},
       {"knobs: {elections: without-either}", "no knobs.elections.without-either"},
       {"spares: 1\njoin-args: {raftd: [--cluster-name=another]}", "`extra-args` have no entry for etcd"},
+      {"  - upgrade: {as: u, nodes: L}", "line 5: the fault \"upgrade\" needs upgrade", "etcd", "raft-server"},
+      {"  - backup: L", "no backup, which line 5 needs", "etcd", "raft-server"},
+      {"  - recover: L", "no recover, which line 5 needs", "etcd", "raft-server"},
+      {"  - move: {member: L, to: n3}", "no move, which line 5 needs", "etcd", "raft-server"},
   };
-  for (const auto& [steps, reason] : table) {
-    EXPECT_THAT(compiled_for("raftd", steps).unsupported, IsEmpty());
-    EXPECT_THAT(compiled_for("etcd", steps).unsupported, ElementsAre(HasSubstr(reason)));
-  }
-  const std::pair<std::string, std::string> operations[] = {
-      {"  - upgrade: {as: u, nodes: L}", "line 5: the fault \"upgrade\" needs upgrade"},
-      {"  - backup: L", "no backup, which line 5 needs"},
-      {"  - recover: L", "no recover, which line 5 needs"},
-      {"  - move: {member: L, to: n3}", "no move, which line 5 needs"},
-  };
-  for (const auto& [steps, reason] : operations) {
-    EXPECT_THAT(compiled_for("etcd", steps).unsupported, IsEmpty());
-    EXPECT_THAT(compiled_for("raft-server", steps).unsupported, ElementsAre(HasSubstr(reason)));
+  for (const auto& [steps, reason, supporting, lacking] : table) {
+    EXPECT_THAT(compiled_for(supporting, steps).unsupported, IsEmpty());
+    EXPECT_THAT(compiled_for(lacking, steps).unsupported, ElementsAre(HasSubstr(reason)));
   }
   Target target = load_target("raftd", ORDEAL_CONFIGS);
   target.leader.reset();
