@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Tests each operation of an operator with a broken server and its correct twin: operations_test.py ORDEAL"""
+import json
+import re
 import shutil
 import sys
 
@@ -103,7 +105,8 @@ class Store(Operations):
 
 class Raftd(Operations):
     def raftd(self, **keys):
-        self.save("target", {"extends": "raftd", **keys})
+        """A value of None removes the inherited key."""
+        (self.root / "target.yaml").write_text(json.dumps({"extends": "raftd", "name": "target", **keys}))
 
     def slow_raftd(self, seconds):
         """A launcher that takes this long to shut down."""
@@ -142,7 +145,7 @@ class Raftd(Operations):
 
     def test_a_leader_that_is_cut_off_steps_down(self):
         test = self.steps(write("a", 1, at="L"), {"cut": {"between": "L", "and": ["F", "G"], "duration": "3s"}})
-        for arguments, code, says in [(None, VALID, "no leader claimed to lead for more than"),
+        for arguments, code, says in [(["--no-pre-vote"], VALID, "no leader claimed to lead for more than"),
                                       (["--no-check-quorum"], FAILED, "still claimed to lead")]:
             with self.subTest(arguments=arguments):
                 self.raftd(**{"extra-args": arguments, "steps-down-within": "2s"})
@@ -162,6 +165,14 @@ class Raftd(Operations):
                 with self.subTest(step=step, keys=keys):
                     self.raftd(**described(keys))
                     self.simulate(code, test, says)
+
+    def test_convergence_compares_the_keys_that_transactions_wrote(self):
+        self.raftd(status=None)  # with a state hash, no local read is needed
+        for name in "txn", "list-append", "bank", "long-fork", "causal-reverse", "monotonic":
+            with self.subTest(workload=name):
+                self.simulate(VALID, self.plan(4, workload={"name": name}))
+                results = (self.root / "store/latest/results.json").read_text()
+                self.assertGreater(int(re.search(r"local reads of (\d+) key", results)[1]), 5)
 
     def test_a_transfer_to_a_node_that_is_down_may_fail(self):
         self.raftd()

@@ -28,8 +28,8 @@ namespace {
 
 // The keys that a final read covers with a transaction. An adapter may store what it implements natively anywhere.
 std::vector<std::string> keys_of_transaction(const workloads::Operation& read, const ClientSpec& client) {
-  const bool is_native = read.steps != nullptr && std::ranges::count(client.operations, read.adapter_name()) > 0;
-  const workloads::Step first = read.steps == nullptr ? read : read.steps(read, {});
+  const bool is_native = read.adapter_f != nullptr && std::ranges::count(client.operations, read.adapter_f) > 0;
+  const workloads::Step first = read.f == "txn" || read.steps == nullptr ? read : read.steps(read, {});
   const auto* request = std::get_if<workloads::Operation>(&first);
   if (is_native || request == nullptr || request->f != "txn") return {};
   std::vector<std::string> keys;
