@@ -5,7 +5,7 @@
 # that a wrong arrow does not link, and the house rules (tools/house_rules.cc, at every build) refuse a wrong include.
 
 cmake_minimum_required(VERSION 3.25)
-project(ordeal VERSION 0.4.0 LANGUAGES CXX)
+project(ordeal VERSION 0.5.0 LANGUAGES CXX)
 
 option(ORDEAL_TESTS "Build the tests" ON)
 option(ORDEAL_FULL_TESTS "Add the tests and programs of `./test.sh full`" OFF)
