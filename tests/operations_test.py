@@ -31,7 +31,7 @@ class Store(Operations):
         shutil.copy(STORE.with_name("operated_store.py"), self.root)
         self.describe()
 
-    def describe(self, may_lag=False):
+    def describe(self, may_lag=False, **keys):
         member, expired = "${member.id}", [{"is": "fail", "status": 410, "error": "lease-expired"}]
         read = {"url": "/read/${key}", "value": "text", "responses": [{"is": "absent", "status": 404}]}
         self.save("target", {
@@ -53,7 +53,8 @@ class Store(Operations):
                      "lease": {"grant": {"url": "/grant/${ttl}", "value": "text"},
                                "attach": {"url": "/attach/${key}/${value}/${lease}"},
                                "renew": {"url": "/renew/${lease}", "responses": expired},
-                               "revoke": {"url": "/revoke/${lease}"}}}})
+                               "revoke": {"url": "/revoke/${lease}"}}},
+            **keys})
 
     def try_traits(self, test, rows):
         for trait, code, says in rows:
@@ -62,13 +63,14 @@ class Store(Operations):
                 self.simulate(code, test, says)
 
     def restore(self):
-        return self.steps(write("a", 1), write("b", 2), write("c", 3), {"backup": "F"}, write("b", 4),
+        return self.steps(write("a", 1), {"backup": "L"}, write("b", 2), write("c", 3), {"backup": "F"}, write("b", 4),
                           {"restore": "latest"}, {"invoke": {"at": "n2", "key": "b", "read": "linearizable"}},
                           write("b", 5))
 
     def test_a_restored_cluster_holds_what_was_acknowledged_before_the_backup(self):
         self.try_traits(self.restore(), [(None, VALID, "3 of 3 keys have a value"),
                                          ("backup-lags", FAILED, "lost write: key c holds nil"),
+                                         ("backup-is-cached", FAILED, "lost write: key b holds nil"),
                                          ("restore-does-nothing", FAILED, "lost write: key a holds nil")])
 
     def test_a_backup_that_may_lag_loses_only_a_suffix(self):
@@ -95,6 +97,13 @@ class Store(Operations):
                                ("expires-early", FAILED, "a lease with a TTL of 1 s expired early"),
                                ("never-expires", FAILED, "a lease with a TTL of 1 s did not expire"),
                                ("renews-ended", FAILED, "a lease was renewed after it had")])
+
+    def test_a_replica_that_lacks_one_key_of_a_transaction_has_not_converged(self):
+        shutil.copy(STORE.with_name("operated_adapter.py"), self.root)
+        shutil.copy(STORE.parents[2] / "configs/targets/adapters/ordeal_adapter.py", self.root)
+        self.describe(client="adapter", adapter=[sys.executable, "${here}/operated_adapter.py"], http=None)
+        test = self.plan(3, workload={"name": "txn"})
+        self.try_traits(test, [(None, VALID, "local reads of"), ("replica-lacks-key", FAILED, "convergence/")])
 
     def test_targets_check_tries_each_operation(self):
         self.build("recovery-keeps-members")

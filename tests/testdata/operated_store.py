@@ -38,6 +38,7 @@ class Primary:
                     for number, address in (member.split("=") for member in MEMBERS.split(","))}
         self.values, self.members = load("state") if os.path.exists("state") else ({}, founders)
         self.earlier = dict(self.values)  # before the last write
+        self.first_backup = None
         self.leases, self.keys, self.lock = [], {}, threading.Lock()
         if "--recover" in sys.argv:
             if "recovery-keeps-members" not in TRAITS:
@@ -62,6 +63,16 @@ class Primary:
             return (200, "1") if self.is_alive(self.keys[key]) else (404, "-")
         return (200, self.values[key]) if key in self.values else (404, "-")
 
+    def txn(self, *steps):
+        """A step is KEY or KEY=VALUE. The response has the key's value after each step."""
+        results = []
+        for key, _, value in (step.partition("=") for step in steps):
+            if value:
+                self.values[key] = value
+            results.append(self.values.get(key))
+        self.store()
+        return 200, json.dumps(results)
+
     def list(self):
         return 200, json.dumps(list(self.members.values()))
 
@@ -84,6 +95,8 @@ class Primary:
 
     def backup(self, *path):
         values = dict(self.earlier if "backup-lags" in TRAITS else self.values)
+        if "backup-is-cached" in TRAITS:
+            values = self.first_backup = self.first_backup or values
         if "backup-has-hole" in TRAITS:
             del values[next(key for key in values if key.endswith("a"))]
         dump(values, "/" + "/".join(path))
@@ -120,6 +133,10 @@ def respond(path):
     _, verb, *arguments = path.split("/")
     if verb == "status":
         return 200, json.dumps({"role": "leader" if primary else "follower", "term": 1})
+    if verb == "read-local":
+        verb = "read"
+        if "replica-lacks-key" in TRAITS and ID == "3" and arguments[0].endswith("3"):
+            return 404, "-"
     if primary:
         with primary.lock:
             return getattr(primary, verb)(*arguments)
