@@ -20,6 +20,15 @@ script::Bulk dense_writes(const ClusterModel& model, std::uint64_t count) {
   return bulk;
 }
 
+// A backup of a few small keys ends before any write can interfere with it.
+void write_cold_keys(ClusterModel& model) {
+  constexpr std::uint64_t keys = 64, most_bytes = 16 << 10;
+  const std::uint64_t bytes =
+      std::min({most_bytes, max_value_bytes(model.target), model.target.limits.state_bytes / (2 * keys)});
+  model.add(script::Bulk{
+      .at = model.leader, .count = keys, .keys = keys, .first_key = 100, .bytes = bytes, .concurrency = 8});
+}
+
 void write_in_background(ClusterModel& model, milliseconds time) {
   script::Bulk bulk = dense_writes(model, 1'000'000);
   bulk.within = time;
@@ -66,6 +75,7 @@ void verify_rebuilt(ClusterModel& model, int new_members) {
 
 void restore_backup(ClusterModel& model) {
   const Names founders = node_names(model.profile.settings.nodes);
+  write_cold_keys(model);
   give_members_a_past(model);
   model.add(script::Backup{model.leader});  // in case the next one fails
   model.commit();                           // which that backup lacks
