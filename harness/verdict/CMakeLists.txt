@@ -21,6 +21,7 @@ ordeal_test(harness_verdict_test PART_OF harness_test
     step_down_check_test.cc
     decide_test.cc register_anomalies_test.cc
     raft_finding_test.cc sanitizer_finding_test.cc sdk_finding_test.cc stage_findings_test.cc
+    diagnosis/broken_guarantee_test.cc
     diagnosis/causality_test.cc diagnosis/clues_test.cc diagnosis/contrast_test.cc diagnosis/fingerprint_test.cc
     diagnosis/failure_title_test.cc diagnosis/guesses_test.cc diagnosis/replica_facts_test.cc
     diagnosis/stale_read_test.cc diagnosis/suspects_test.cc

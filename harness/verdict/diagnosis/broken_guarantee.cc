@@ -3,12 +3,34 @@
 #include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
 #include <initializer_list>
+#include <map>
 #include <string_view>
 
 #include "harness/text/terminal_text.h"
 
 namespace ordeal::harness {
 namespace {
+
+// Only one check sees each of these, so it needs no name besides its symptom. Returns nullptr for other failures.
+const char* operation_title(const RunFailure& failure) {
+  static const std::map<std::string_view, const char*> titles{
+      {"step-down/late", "A leader that is cut off from its majority does not step down in time"},
+      {"steps/restore-fails", "A backup cannot be restored"},
+      {"steps/restore-changes-state", "A restored cluster has the wrong data"},
+      {"steps/restore-leaves-other-members", "A restored cluster has the wrong members"},
+      {"steps/recover-fails", "A forced recovery fails"},
+      {"steps/recover-changes-state", "A recovered cluster has the wrong data"},
+      {"steps/recover-leaves-other-members", "A recovered cluster has the wrong members"},
+      {"steps/move-fails", "A member cannot move to another address"},
+      {"steps/move-promotes-learner", "A learner becomes a voter when it moves"},
+      {"steps/addition-fails", "A healthy cluster does not add a member"},
+      {"steps/promotion-fails", "A healthy cluster does not promote a learner"},
+      {"steps/removal-fails", "A healthy cluster does not remove a member"},
+      {"steps/membership-change-fails", "A healthy cluster does not change its members"},
+      {"steps/transfer-fails", "A healthy cluster does not transfer its leadership"}};
+  const auto found = titles.find(failure.without_fault());
+  return found == titles.end() ? nullptr : found->second;
+}
 
 BrokenGuarantee guarantee_by_anomaly(const RunFailure& failure) {
   using checker::CheckKind;
@@ -32,6 +54,7 @@ BrokenGuarantee guarantee_by_anomaly(const RunFailure& failure) {
               unknown_value_anomaly, "revision"}))
     return {"unexplained-change", "", "Data changes in a way that no request explains, as if one was applied twice", 4};
   if (is_any({stale_read_anomaly, "stale", "went-back"})) return {"stale-read", "", "A read returns stale data", 6};
+  if (const char* title = operation_title(failure)) return {failure.symptom, "", title, 7};
   return own(failure.is_of(CheckKind::steps) ? "A step fails" : "The " + failure.check + " check fails", 7);
 }
 
