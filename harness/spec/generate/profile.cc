@@ -295,7 +295,7 @@ class ProfileChooser {
     }
     profile_.pace = pace_of(target_, settings_.knobs);
     for (std::chrono::nanoseconds* bound : {&settings_.availability_within, &settings_.recovery_within})
-      *bound = std::max(*bound, target_.elects_within) + profile_.transfer_time;
+      *bound = std::max(*bound, elects_within(target_, settings_.knobs)) + profile_.transfer_time;
   }
 
   void choose_load(bool draws_workload = true) {

@@ -211,9 +211,9 @@ void draw_open_choices(Plan& plan, const Capabilities& capabilities) {
     plan.nodes += static_cast<int>(draw.below(static_cast<std::uint64_t>(*plan.most_nodes - plan.nodes) + 1));
     plan.most_nodes.reset();
   }
-  if (std::exchange(plan.any_availability, false)) plan.availability_within = target.elects_within;
   if (plan.any_workload) draw_workload(plan, target);
   if (plan.nemesis.swarm) draw_swarm(plan, capabilities);
+  if (std::exchange(plan.any_availability, false)) plan.availability_within = elects_within(target, plan.knobs);
   name_programs(plan.nemesis, target);
 }
 

@@ -173,8 +173,8 @@ void adapt(Script& script, const Target& target) {
     if (script.is_search()) settings.checks.emplace_back("availability");  // no step requires an increment to succeed
   }
   settings.any_availability = false;
-  settings.availability_within = std::max(settings.availability_within, target.elects_within);
-  settings.recovery_within = std::max(settings.recovery_within, target.elects_within);
+  for (Duration* bound : {&settings.availability_within, &settings.recovery_within})
+    *bound = std::max(*bound, elects_within(target, settings.knobs));
   for (Step& step : script.steps) {
     if (auto* bulk = std::get_if<Bulk>(&step.action)) raise_to_volume(*bulk, target);
     const auto* sleep = awaited<Elapsed>(step);

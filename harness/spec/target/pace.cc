@@ -76,12 +76,22 @@ std::chrono::nanoseconds election_timeout(const Target& target, const std::map<s
   return 1s;
 }
 
-// The availability check expects a usual recovery, here a restart and two elections, within a third of its bound.
+// Without pre-vote, a node with an outdated log disrupts each election with a chance of one half, so a correct cluster
+// may need many. Fifteen timeouts allow about eleven.
+std::chrono::nanoseconds elects_within(const Target& target, const std::map<std::string, std::string>& knobs) {
+  const std::chrono::nanoseconds timeout = election_timeout(target, knobs);
+  const double slowdown = std::chrono::duration<double>(timeout) / election_timeout(target, {});
+  const std::chrono::nanoseconds stretched =
+      std::chrono::floor<std::chrono::milliseconds>(target.elects_within * slowdown);
+  return std::max(target.elects_within, std::min(stretched, 15 * timeout));
+}
+
 Volume volume_of(const Target& target, std::string_view activity) {
   const auto at = static_cast<std::size_t>(std::ranges::find(sized_activities, activity) - sized_activities.begin());
   return target.calibration && at < sized_activities.size() ? target.calibration->volumes.at(at) : Volume();
 }
 
+// The availability check expects a usual recovery, here a restart and two elections, within a third of its bound.
 std::chrono::nanoseconds recovery_bound(const Calibration& calibration) {
   return 3 * (calibration.startup + 2 * calibration.failover);
 }

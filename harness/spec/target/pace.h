@@ -48,6 +48,9 @@ Pace pace_of(const Target& target, const std::map<std::string, std::string>& kno
 // With these choices of knobs. One second if it is neither declared nor measured.
 std::chrono::nanoseconds election_timeout(const Target& target, const std::map<std::string, std::string>& knobs);
 
+// Target::elects_within, or longer if these knobs make elections slower than usual.
+std::chrono::nanoseconds elects_within(const Target& target, const std::map<std::string, std::string>& knobs);
+
 // What causes one of the sized_activities; unknown for any other name, and without a calibration.
 Volume volume_of(const Target& target, std::string_view activity);
 

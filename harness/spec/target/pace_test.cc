@@ -45,6 +45,20 @@ TEST(Calibration, YieldsToWhatTheTargetDeclares) {
   EXPECT_EQ(with_calibration(minimal_target("calibration: off"), slow_system).target.calibration, Calibration());
 }
 
+TEST(Pace, AllowsAsManyFailedElectionsWithASlowTimingAsWithTheUsualOne) {
+  const std::string timings =
+      "election-timeout: {usual: 1s, fast: 200ms, slow: 2500ms}, knobs: {timing: {usual: [], fast: [-f], slow: [-s]}}";
+  const struct {
+    const char *declared, *timing;
+    std::chrono::milliseconds bound;
+  } rows[]{
+      {"15s", "usual", 15s}, {"15s", "fast", 15s}, {"15s", "slow", 37500ms}, {"4s", "slow", 10s}, {"60s", "slow", 60s}};
+  for (const auto& row : rows) {
+    const Target target = minimal_target(timings + ", elects-within: " + row.declared).target;
+    EXPECT_EQ(elects_within(target, {{"timing", row.timing}}), row.bound) << row.declared << ' ' << row.timing;
+  }
+}
+
 TEST(Pace, ChangesNothingForAFastTarget) {
   const TargetFile file = minimal_target("election-timeout: 1s");
   const Target fast = with_calibration(file, {.startup = 100ms, .failover = 1s, .rate = 1000}).target;
