@@ -45,6 +45,14 @@ std::vector<std::string> with_supported_size(std::vector<std::string> overrides,
   return overrides;
 }
 
+// A slow choice of the timing lengthens the default bounds, or a correct cluster would exceed them.
+Pace pace_for_defaults(const Plan& plan, const Target& target) {
+  Pace pace = pace_of(target);
+  const auto knobs = chosen_knobs(plan, target);
+  if (election_timeout(target, knobs) > election_timeout(target, {})) pace.recovery = elects_within(target, knobs);
+  return pace;
+}
+
 }  // namespace
 
 Test TestImporter::load_from_plan(TestRequest request) {
@@ -71,10 +79,11 @@ Test TestImporter::load_from_plan(TestRequest request) {
   const Capabilities capabilities(target, {adapts ? machine_gaps() : MachineGaps()});
 
   // The plan names the target, and the target determines the plan's defaults, so the plan is parsed twice.
-  plan = parse_plan(yaml, path, with_supported_size(overrides, plan, target), pace_of(target));
+  if (!request.seed) request.seed = plan.seed.value_or(random_seed());
+  plan.seed = request.seed;
+  plan = parse_plan(yaml, path, with_supported_size(overrides, plan, target), pace_for_defaults(plan, target));
   if (const auto warning = impatience(plan); warning && printed_.insert(path + *warning).second)
     os::log_warning("{}: {}", quotable_path(request.name), *warning);
-  if (!request.seed) request.seed = plan.seed.value_or(random_seed());
   plan.seed = request.seed;
   draw_open_choices(plan, capabilities);
   const script::Optional optional{.cas = is_on_another && !sets(overrides, "workload"),

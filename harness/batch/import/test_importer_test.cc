@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include <set>
+
 #include "harness/record/directory/recorded_run.h"
 #include "harness/record/directory/test_files.h"
 #include "harness/record/testing/temporary_directory.h"
@@ -68,6 +70,43 @@ TEST(TestImporter, AppliesOverridesAndQuotesThemInTheRepeatCommandOfBothFormats)
     EXPECT_THAT([&] { TestImporter().load(request); },
                 ::testing::ThrowsMessage<ConfigError>(HasSubstr("--set nodez=3")));
   }
+}
+
+TEST(TestImporter, GivesASlowTimingMoreTimeUnlessThePlanSetsTheBound) {
+  const struct {
+    std::vector<std::string> overrides;
+    std::chrono::milliseconds availability, recovery;
+  } rows[]{
+      {{"knobs={timing: usual}"}, 10s, 20s},
+      {{"knobs={timing: fast}"}, 10s, 20s},
+      {{"knobs={timing: slow}"}, 37500ms, 37500ms},
+      {{"knobs={timing: slow}", "recovery.within=auto"}, 37500ms, 37500ms},
+      {{"knobs={timing: slow}", "availability.within=10s", "recovery.within=20s"}, 10s, 20s},
+  };
+  const TemporaryDirectory directory;
+  const std::string file = directory.write("plan.yaml", "{name: x, target: etcd}");
+  for (const auto& row : rows) {
+    TestRequest request = request_for(TestFormat::plan, file);
+    request.overrides = row.overrides;
+    const Plan plan = TestImporter().load(request).settings();
+    EXPECT_EQ(plan.availability_within, row.availability) << testing::PrintToString(row.overrides);
+    EXPECT_EQ(plan.recovery_within, row.recovery) << testing::PrintToString(row.overrides);
+  }
+}
+
+TEST(TestImporter, GivesASlowTimingMoreTimeIfTheSeedChoosesIt) {
+  TestImporter importer;
+  std::set<std::string> timings;
+  for (std::uint64_t seed = 0; seed < 30; ++seed) {
+    TestRequest request = request_for(TestFormat::plan, "swarm", seed);
+    request.target = "etcd";
+    const Plan plan = importer.load(request).settings();
+    const bool is_slow = plan.knobs.at("timing") == "slow";
+    timings.insert(plan.knobs.at("timing"));
+    EXPECT_EQ(plan.availability_within, is_slow ? 37500ms : 10s) << seed;
+    EXPECT_EQ(plan.recovery_within, is_slow ? 37500ms : 30s) << seed;
+  }
+  EXPECT_THAT(timings, testing::ElementsAre("fast", "slow", "usual"));
 }
 
 }  // namespace

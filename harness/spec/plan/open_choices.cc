@@ -171,15 +171,22 @@ void draw_swarm(Plan& plan, const Capabilities& capabilities) {
     // Changing the others would break leases, and the target would not be to blame.
     if (clock != nullptr && leases) clock->clocks = {nemesis::AffectedClock::wall};
   }
+  plan.knobs = chosen_knobs(plan, target);
   plan.nemesis = nemesis::draw_swarm({std::move(possible), possible_stages(capabilities)}, plan.duration, plan.nodes,
                                      *plan.seed ^ faults_stream);
-  nemesis::Draw draw(*plan.seed ^ knobs_stream);
-  plan.knobs.merge(draw_knobs(target.knobs, draw));  // keeps the choices that the plan makes itself
   scale_delays(plan, target);
   pace_of(target, plan.knobs).stretch_faults(plan.nemesis, plan.duration);
 }
 
 }  // namespace
+
+std::map<std::string, std::string> chosen_knobs(const Plan& plan, const Target& target) {
+  assert(plan.seed);
+  std::map<std::string, std::string> knobs = plan.knobs;
+  nemesis::Draw draw(*plan.seed ^ knobs_stream);
+  if (plan.nemesis.swarm) knobs.merge(draw_knobs(target.knobs, draw));  // keeps the choices that the plan makes itself
+  return knobs;
+}
 
 std::map<std::string, std::string> draw_knobs(const Knobs& knobs, nemesis::Draw& draw) {
   std::map<std::string, std::string> drawn;

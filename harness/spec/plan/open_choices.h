@@ -17,6 +17,9 @@ namespace ordeal::harness {
 // nothing open is not changed. The plan must have a seed.
 void draw_open_choices(Plan& plan, const Capabilities& capabilities);
 
+// The plan's choices for the knobs as draw_open_choices() leaves them. The plan must have a seed.
+std::map<std::string, std::string> chosen_knobs(const Plan& plan, const Target& target);
+
 // Draws a choice for each knob. One called `fast` comes in at least half of the draws, as more happens in a run then.
 std::map<std::string, std::string> draw_knobs(const Knobs& knobs, nemesis::Draw& draw);
 
