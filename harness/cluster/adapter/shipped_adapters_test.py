@@ -6,11 +6,14 @@ Debian's Python is the one that finds bson.
 """
 import contextlib
 import json
+import math
 import os
+import random
 import socket
 import struct
 import subprocess
 import sys
+import tempfile
 import threading
 import unittest
 from operator import itemgetter
@@ -123,6 +126,37 @@ class Nats(unittest.TestCase):
             (b"2.12.1", [empty, empty, unavailable], "fail error 10008")]
         for version, bodies, expected in table:
             self.assertEqual(dequeue(version, bodies), expected, (version, bodies))
+
+    def test_a_restore_repeats_a_chunk_that_found_no_subscriber_until_its_deadline(self) -> None:
+        def restore(misses: float, timeout: int) -> tuple[str, bytes]:
+            received = bytearray()
+
+            def serve(misses: float) -> None:
+                with contextlib.suppress(OSError), listener.accept()[0] as connection, \
+                        connection.makefile("rb") as lines:
+                    connection.sendall(b'INFO {"version":"2.12.1"}\r\nPONG\r\n')
+                    for request in (line.split() for line in lines if line.startswith((b"PUB", b"HPUB"))):
+                        data = lines.read(int(request[-1]) + 2)[:-2]
+                        if request[1] == b"chunks" and (misses := misses - 1) >= 0:
+                            connection.sendall(b"HMSG %s 1 16 16\r\nNATS/1.0 503\r\n\r\n\r\n" % request[2])
+                            continue
+                        received.extend(data if request[1] == b"chunks" else b"")
+                        reply = b'{"config":{"num_replicas":3},"deliver_subject":"chunks"}'
+                        connection.sendall(b"MSG %s 1 %d\r\n%s\r\n" % (request[2], len(reply), reply))
+
+            with socket.create_server(("127.0.0.1", 0)) as listener, tempfile.NamedTemporaryFile() as backup:
+                Path(backup.name).write_bytes(b'{"config":{}}\n' + archive)
+                threading.Thread(target=serve, args=(misses,), daemon=True).start()
+                call = {"f": "probe", "value": ["restore", backup.name], "timeout": timeout,
+                        "endpoint": f"127.0.0.1:{listener.getsockname()[1]}"}
+                return outcome("nats.py", call, []).split()[0], bytes(received)
+
+        archive = random.Random(1).randbytes(300_000)
+        for misses in (0, 3):
+            self.assertEqual(restore(misses, timeout=20000), ("ok", archive), misses)
+        result, received = restore(math.inf, timeout=300)
+        self.assertIn(result, ("fail", "info"))
+        self.assertEqual(received, b"")
 
 
 class ZooKeeper(unittest.TestCase):
