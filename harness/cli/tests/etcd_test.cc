@@ -66,7 +66,7 @@ nodes: 1
 steps:
   - await: {leader: L}
   - invoke: {at: L, write: 1}
-  - bulk: {at: L, writes: 70, keys: 1, bytes: 1MiB}
+  - bulk: {at: L, writes: 70, keys: 1, bytes: 1MiB, timeout: 30s, within: 2m}  # all of them, also on a busy machine
   - await: {activity: log-rollover, in: L}
 )");
   const EndedProgram ended = run_to_its_end(
