@@ -46,6 +46,19 @@ class Story {
     }
     return *this;
   }
+  // Four clients whose writes time out at `slow` after 2 s, and two whose writes fail at `other` at their own interval.
+  Story& timeouts_at(const std::string& slow, const std::string& other, int tenths_of_a_second, int from, int to) {
+    for (int tenth = 10 * from; tenth <= 10 * to; ++tenth) {
+      client(tenth / 10.0, "read", EventType::info, 99);  // a silence would not count
+      for (Process process = 100; process < 106; ++process) {
+        const bool is_slow = process < 104;
+        if (tenth % (is_slow ? 20 : tenths_of_a_second) != 0) continue;
+        if (tenth > 10 * from) client(tenth / 10.0, "write", EventType::info, process, is_slow ? slow : other);
+        if (tenth < 10 * to) client(tenth / 10.0, "write", EventType::invoke, process, is_slow ? slow : other);
+      }
+    }
+    return *this;
+  }
   // Key a is served at n1, and key b has the given outcome at `node`.
   Story& two_keys(double from, double to, EventType type, const std::string& node = "n1") {
     for (double time = from; time < to; time += 0.1) {
@@ -331,6 +344,22 @@ TEST(Availability, IsJudgedOfAnyNumberOfNodes) {
   const Finding finding = Story(100).strike(0, 1, "kill", {"n7"}).timeouts(0, 60).ends(60);
   EXPECT_EQ(finding.verdict, Verdict::unavailable);
   EXPECT_THAT(finding.summary, HasSubstr("no write succeeded for"));
+}
+
+TEST(AvailabilityAfterAKill, IsDemandedOfTheMajorityWhileOtherClientsFailAtTheKilledNode) {
+  for (const int interval : {1, 5, 20}) {
+    for (const auto& [recovered, verdict] : {std::pair(28, Verdict::valid), std::pair(34, Verdict::unavailable)}) {
+      Story story(3);
+      story.writes(0, 20).strike(20, 1, "kill", {"n1"}).timeouts_at("n2", "n1", interval, 20, recovered);
+      EXPECT_EQ(story.writes(recovered, 40).ends(40).verdict, verdict) << interval << ' ' << recovered;
+    }
+  }
+}
+
+TEST(AvailabilityAfterAKill, IsNotDemandedForTheTimeInWhichClientsAskOnlyTheKilledNode) {
+  Story story(3);
+  story.writes(0, 20).strike(20, 1, "kill", {"n1"}).timeouts_at("n1", "n1", 1, 20, 34);
+  EXPECT_EQ(story.refusals("n2", "not-leader", 34, 35).writes(35, 40).ends(40).verdict, Verdict::valid);
 }
 
 TEST(AvailabilityAfterAnElection, IsDemandedOnlyWhileVotersAreAskedToWrite) {

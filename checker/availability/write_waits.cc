@@ -74,7 +74,7 @@ void WriteWaits::observe(const Event& write) {
     ++now_.failed;
     last_failure_ = now_.wanted;
     if (!write.error.empty()) last_error_ = fmt::format("{} (event {})", write.error, write.index);
-  } else if (failures_since(wait_.from) == 0) {  // as when all clients hang at a paused leader
+  } else if (failures_since(wait_.from) == 0 && !writes_still_fail()) {  // as when all clients hang at a paused leader
     leave_unchecked({{"clients were blocked on faulty nodes", now_.wanted - wait_.from.wanted}});
   }
 }
@@ -176,8 +176,9 @@ void WriteWaits::report(Duration from, const std::string& evidence) {
 
 std::string WriteWaits::summary() const {
   std::string longest = fmt::format(
-      "the longest wait for a write was {:.1f} s while a majority was up and connected ({:.1f} of {:.1f} s of load)",
-      seconds(longest_wait_), seconds(healthy_load_), seconds(load_));
+      "the longest wait for a write was {:.1f} s while a majority was up and connected ({:.1f} of {:.1f} s of load; "
+      "the limit is {:.1f} s)",
+      seconds(longest_wait_), seconds(healthy_load_), seconds(load_), seconds(conditions_.within));
   if (unchecked_ < std::chrono::milliseconds(100)) return longest;
   return fmt::format(
       "checked for {:.1f} of {:.1f} s, because in the remaining time no write succeeded and no majority stayed "
