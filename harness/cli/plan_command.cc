@@ -65,10 +65,14 @@ CheckedTest load_test(const PlanFlags& flags) {
   }
   const std::filesystem::path file = find_plan(flags.plan, config_directory());
   // Choices that are drawn differ from seed to seed. So without a seed they are tried, but not shown.
-  const Plan plan = load_plan(file, flags.overrides);
+  Plan plan = load_plan(file, flags.overrides);
   const std::optional<std::uint64_t> seed = flags.seed ? flags.seed : plan.seed;
   const Test test = TestImporter().load(
       {.name = file, .binary = flags.binary, .seed = seed.value_or(1), .overrides = flags.overrides});
+  if (!plan.nemesis.swarm) {  // otherwise they depend on the timing that is drawn
+    plan.availability_within = test.settings().availability_within;
+    plan.recovery_within = test.settings().recovery_within;
+  }
   return {as_typed(file), test, to_yaml(seed ? test.settings() : plan)};
 }
 

@@ -171,6 +171,12 @@ TEST_F(OrdealRunsOnClusters, SpellAPlanOutWithoutARun) {
   EXPECT_EQ(ordeal({"plan", "check", "full.yaml"}).out, jepsen.out);
 }
 
+TEST_F(OrdealRunsOnClusters, ShowTheBoundsOfASlowTimingWithoutASeed) {
+  write_all(folder_ / "slow.yaml", "{name: slow, knobs: {timing: slow}}");
+  const Finished checked = ordeal({"plan", "check", "slow.yaml"});
+  EXPECT_TRUE(contains(checked.out, "\navailability: {within: 15s}\n")) << checked.out << checked.err;
+}
+
 TEST_F(OrdealRunsOnClusters, CheckAScenarioWithoutARun) {
   write_all(folder_ / "mine.yaml", "{name: mine, description: An election, steps: [{await: {leader: L}}]}");
   write_all(folder_ / "wrong.yaml", "{name: wrong, description: A typo, steps: [{awiat: {leader: L}}]}");
