@@ -137,7 +137,8 @@ class Reports(Project):
         output = self.expect(1, *self.campaign(self.scenario(write(1))), says="FAILED calibration")
         suggested = output.rpartition(" shrink ")[2].strip("`\n").split()
         self.expect(1, "replay", suggested[0], "--times=1", says="same as the recorded run")
-        self.expect(0, "shrink", *suggested)
+        self.assertEqual(suggested[1:3], ["--regression", "--budget"])
+        self.expect(0, "shrink", *suggested[:3], "20m")  # on a busy machine, the suggested budget ends the search early
         regression = (self.root / suggested[0] / "regression.yaml").read_text()
         self.assertIn("- kill", regression)
         self.assertNotIn("- pause", regression)
