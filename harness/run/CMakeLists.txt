@@ -10,7 +10,7 @@ harness_library(run
     executor/outcome.cc executor/progress.cc executor/request_steps.cc executor/resource_watch.cc executor/scheduler.cc
     executor/operator_steps.cc executor/request_oracle.cc executor/write_log.cc
     executor/final_write.cc executor/service_probe.cc executor/state_oracle.cc executor/step_keys.cc executor/step_words.cc
-    executor/point_source.cc executor/trigger_watch.cc
+    executor/membership.cc executor/run_context.cc executor/service.cc executor/point_source.cc executor/trigger_watch.cc
     images/crash_images.cc images/image_store.cc images/lone_starts.cc
     load/client_load.cc load/cluster_recovery.cc load/command_load.cc load/run_adapter.cc
     machine/disk_probe.cc machine/machine_watch.cc

@@ -121,12 +121,10 @@ class SandboxedRun {
     recorder.record(to_event(intent_of_test(test_)));
     recorder.record(stage_event(stage::load_began));
     load_->start();
-    Executor& executor = executor_.emplace(script_, session_.target(),
-                                           Executor::Context{.environment = environment_,
-                                                             .faults = faults_.emplace(environment_),
-                                                             .clients = clients_,
-                                                             .traffic = [this] { return capture_->traffic(); },
-                                                             .supervise = [this] { return supervise(); }});
+    Executor& executor =
+        executor_.emplace(RunContext{script_, session_.target(), environment_, faults_.emplace(environment_), clients_,
+                                     [this] { return supervise(); }},
+                          [this] { return capture_->traffic(); });
     enter("load");
     runs_steps_ = true;
     const bool steps_hold = executor.run(script::Duration(test_.policy.time_limit_ns));

@@ -14,7 +14,7 @@
 
 #include <algorithm>
 
-#include "harness/run/executor/executor.h"
+#include "harness/run/executor/service.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/text/quantities.h"
@@ -27,49 +27,51 @@ constexpr int failures_of_stuck_client = 3;  // a single request may be lost, an
 
 }  // namespace
 
-StepOutcome Executor::await_clients(const script::Await& await) {
-  if (!script_.has_load) return passed("there is no load");
-  clients_.expect_progress(healthy_voters());
-  StepOutcome outcome =
-      diagnose_clients(faults_.with_tcp_backoff(std::max(await.within.value_or(service_bound_), service_bound_)));
-  clients_.expect_progress({});
+StepOutcome Service::await_clients(const script::Await& await) const {
+  if (!run_.script.has_load) return passed("there is no load");
+  run_.clients.expect_progress(membership_.healthy_voters());
+  StepOutcome outcome = diagnose_clients(
+      run_.faults.with_tcp_backoff(std::max(await.within.value_or(run_.service_bound), run_.service_bound)));
+  run_.clients.expect_progress({});
   if (outcome.failed() && await.may_not_happen) outcome.end = StepEnd::missed;
   return outcome;
 }
 
-Observation Executor::observe(const script::ClientsContinue&) const {
-  const LoadProgress progress = clients_.load_progress();
+Observation Service::observe_clients() const {
+  const LoadProgress progress = run_.clients.load_progress();
   return {.holds = progress.waiting.empty() && progress.streams_behind == 0};
 }
 
-StepOutcome Executor::diagnose_clients(Duration bound) const {
-  const Duration recovery_bound = std::max(bound, script_.settings.recovery_within);
-  const nemesis::Nodes healthy = healthy_voters();
-  const Time began = now();
+StepOutcome Service::diagnose_clients(Duration bound) const {
+  const Duration recovery_bound = std::max(bound, run_.script.settings.recovery_within);
+  const nemesis::Nodes healthy = membership_.healthy_voters();
+  const Time began = run_.now();
   Time last_served = began, last_outage = began;
   std::map<nemesis::Node, Time> serving_since;
-  while (now() - began < 2 * recovery_bound && !must_end()) {
-    if (poll(control_interval, [this] { return observe(script::ClientsContinue()); }).holds == true) return passed("");
-    if (has_active_fault() || healthy != healthy_voters()) return {StepEnd::skipped, "a fault is active"};
+  while (run_.now() - began < 2 * recovery_bound && !run_.must_end()) {
+    if (run_.poll(control_interval, [this] { return observe_clients(); }).holds == true) return passed("");
+    if (run_.has_active_fault() || healthy != membership_.healthy_voters())
+      return {StepEnd::skipped, "a fault is active"};
     const nemesis::Nodes serving = nodes_that_write(healthy);
-    (serving.empty() ? last_outage : last_served) = now();
-    if (now() - last_served > bound) return {StepEnd::timed_out, "neither the load nor new clients were served"};
+    (serving.empty() ? last_outage : last_served) = run_.now();
+    if (run_.now() - last_served > bound) return {StepEnd::timed_out, "neither the load nor new clients were served"};
     std::erase_if(serving_since, [&](const auto& one) { return !serving.contains(one.first); });
-    for (const nemesis::Node& node : serving) serving_since.try_emplace(node, now());
+    for (const nemesis::Node& node : serving) serving_since.try_emplace(node, run_.now());
 
-    LoadProgress progress = clients_.load_progress();
-    if (serving.size() == 1 && !target_.forwards_writes) {
+    LoadProgress progress = run_.clients.load_progress();
+    if (serving.size() == 1 && !run_.target.forwards_writes) {
       std::erase_if(progress.waiting, [&](const WaitingClient& client) { return !serving.contains(client.node); });
       if (progress.waiting.empty()) return passed(fmt::format("only {} accepts writes", *serving.begin()));
     }
-    const bool is_overdue = now() - last_outage > recovery_bound;
+    const bool is_overdue = run_.now() - last_outage > recovery_bound;
     const auto stuck = std::ranges::find_if(progress.waiting, [&](const WaitingClient& client) {
       return client.failures >= failures_of_stuck_client &&
-             (serving.contains(client.node) ? now() - serving_since.at(client.node) > bound : is_overdue);
+             (serving.contains(client.node) ? run_.now() - serving_since.at(client.node) > bound : is_overdue);
     });
     const auto unavailable = [&](const std::string& what) {
-      return StepOutcome{StepEnd::unavailable, fmt::format("{} for {}, although new clients could write at {}", what,
-                                                           duration_text(now() - began), fmt::join(serving, ", "))};
+      return StepOutcome{StepEnd::unavailable,
+                         fmt::format("{} for {}, although new clients could write at {}", what,
+                                     duration_text(run_.now() - began), fmt::join(serving, ", "))};
     };
     if (stuck != progress.waiting.end())
       return unavailable(fmt::format("the requests of a client at {} failed ({})", stuck->node, stuck->error));
@@ -77,29 +79,6 @@ StepOutcome Executor::diagnose_clients(Duration bound) const {
       return unavailable("a watch did not receive an acknowledged change");
   }
   return {StepEnd::missed, "a client was not served, but it sent too few requests, or new clients failed as well"};
-}
-
-nemesis::Nodes Executor::nodes_that_write(const nemesis::Nodes& nodes) const {
-  if (!why_not_able(target_.client, "write", "linearizable").empty()) return {};
-  script::Call call{.at = {}, .f = "write", .key = std::string(probe_key), .value = 1, .recorded = false};
-  // A cluster that is too slow for the load's timeout must fail these writes as well.
-  call.timeout = std::min(script_.settings.timeout.most, service_bound_ / 2);
-  call.bytes = script_.settings.value_bytes;
-  std::map<nemesis::Node, std::future<checker::Event>> responses;
-  for (const nemesis::Node& node : nodes) {
-    call.at = node;
-    responses[node] = send(call);
-  }
-  nemesis::Nodes serving;
-  for (auto& [node, response] : responses) {
-    if (response.get().type == checker::EventType::ok) serving.insert(node);
-  }
-  return serving;
-}
-
-bool Executor::has_active_fault() const {
-  return std::ranges::any_of(faults_.active(),
-                             [](const FaultState& fault) { return !is_request_to_target(fault.step.fault); });
 }
 
 }  // namespace ordeal::harness

@@ -15,7 +15,8 @@
 
 #include <algorithm>
 
-#include "harness/run/executor/executor.h"
+#include "harness/run/executor/progress.h"
+#include "harness/run/executor/service.h"
 #include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/text/quantities.h"
@@ -79,34 +80,34 @@ MemberProgress compare_values(const nemesis::Node& node, const nemesis::Node& re
 
 }  // namespace
 
-std::vector<MemberProgress> Executor::await_convergence() const {
+std::vector<MemberProgress> Service::await_convergence() const {
   std::vector<MemberProgress> progress = await_group_under_test();
-  if (group_was_merged())
+  if (run_.group_was_merged())
     progress = {{"the group under test", MemberState::unobservable, "it was merged into another"}};
   std::ranges::move(await_other_groups(), std::back_inserter(progress));
-  for (const Role& role : target_.roles) {
-    const bool replicates = role.votes ? role.nodes.size() > 1 : role.stores && !target_.groups;
-    if (replicates && role.name != target_.group)
+  for (const Role& role : run_.target.roles) {
+    const bool replicates = role.votes ? role.nodes.size() > 1 : role.stores && !run_.target.groups;
+    if (replicates && role.name != run_.target.group)
       progress.push_back({"role " + role.name, MemberState::unobservable, "it is not the group under test"});
   }
   return progress;
 }
 
 // Returns only what has not converged.
-std::vector<MemberProgress> Executor::await_other_groups() const {
-  if (!target_.groups) return {};
-  const nemesis::Nodes failed = failed_nodes();
+std::vector<MemberProgress> Service::await_other_groups() const {
+  if (!run_.target.groups) return {};
+  const nemesis::Nodes failed = membership_.failed_nodes();
   std::map<std::string, IndexGoals> goals;  // by group
   std::map<std::string, checker::Group> lagging;
   const auto write = [&] {
     return Observation{.holds = std::ranges::all_of(
                            lagging, [&](const auto& one) { return try_write(1, &one.second).holds == true; })};
   };
-  return await_members(faults_.with_tcp_backoff(script_.settings.recovery_within), write, [&] {
+  return await_members(run_.faults.with_tcp_backoff(run_.script.settings.recovery_within), write, [&] {
     std::vector<MemberProgress> progress;
     std::set<std::string> uncompared;
     lagging.clear();
-    for (auto& [group, quorums, views] : clients_.listed_groups()) {
+    for (auto& [group, quorums, views] : run_.clients.listed_groups()) {
       if (group.is_under_test || group.members.size() < 2) continue;
       if (!goals.contains(group.name)) {
         for (const nemesis::Node& node : group.members) raise_goals(node, views[node], index_fields, goals[group.name]);
@@ -114,7 +115,7 @@ std::vector<MemberProgress> Executor::await_other_groups() const {
       for (const nemesis::Node& node : group.members) {
         const MemberProgress member = compare_indexes(node, views[node], goals[group.name]);
         if (member.state == MemberState::behind && !failed.contains(node) && can_write_to(group) &&
-            are_healthy(quorums)) {
+            membership_.are_healthy(quorums)) {
           progress.push_back({node, member.state, fmt::format("in group {}, {}", group.name, member.detail)});
           lagging[group.name] = group;
         } else if (member.state != MemberState::converged) {
@@ -129,16 +130,16 @@ std::vector<MemberProgress> Executor::await_other_groups() const {
   });
 }
 
-std::vector<MemberProgress> Executor::await_group_under_test() const {
-  const nemesis::Nodes failed = failed_nodes();
+std::vector<MemberProgress> Service::await_group_under_test() const {
+  const nemesis::Nodes failed = membership_.failed_nodes();
   nemesis::Nodes members;
   std::vector<MemberProgress> progress;
-  for (const nemesis::Node& node : environment_.cluster.members()) {
-    if (failed.contains(node) || faults_.roster().joining.contains(node)) {
+  for (const nemesis::Node& node : run_.environment.cluster.members()) {
+    if (failed.contains(node) || run_.faults.roster().joining.contains(node)) {
       progress.push_back({node, MemberState::unobservable,
-                          faults_.damaged().contains(node)               ? "a fault corrupted its files"
-                          : environment_.cluster.processes(node).empty() ? "it is not running"
-                                                                         : "its membership is undecided"});
+                          run_.faults.damaged().contains(node)               ? "a fault corrupted its files"
+                          : run_.environment.cluster.processes(node).empty() ? "it is not running"
+                                                                             : "its membership is undecided"});
     } else {
       members.insert(node);
     }
@@ -146,10 +147,11 @@ std::vector<MemberProgress> Executor::await_group_under_test() const {
   if (members.size() == 1) progress.push_back({*members.begin(), MemberState::converged, ""});
   if (members.size() < 2) return progress;
 
-  const Duration timeout = faults_.with_tcp_backoff(script_.settings.recovery_within);
+  const Duration timeout = run_.faults.with_tcp_backoff(run_.script.settings.recovery_within);
   std::vector<MemberProgress> compared = await_indexes(members, timeout);
   const bool is_behind = std::ranges::count(compared, MemberState::behind, &MemberProgress::state) > 0;
-  if (!is_behind && why_not_able(target_.client, "read", "local").empty() && !reports_state_hash(*members.begin())) {
+  if (!is_behind && why_not_able(run_.target.client, "read", "local").empty() &&
+      !reports_state_hash(*members.begin())) {
     const std::vector<MemberProgress> by_values = await_local_reads(members, timeout);
     for (std::size_t i = 0; i < compared.size(); ++i) {
       if (by_values[i].state != MemberState::unobservable || compared[i].state == MemberState::unobservable)
@@ -165,23 +167,24 @@ std::vector<MemberProgress> Executor::await_group_under_test() const {
 }
 
 // The status check compares the hashes.
-bool Executor::reports_state_hash(const nemesis::Node& node) const {
-  if (std::ranges::count(script_.settings.checks, "status") == 0) return false;
-  const auto status = environment_.status.query({node}, /*status=*/true, /*metrics=*/false)[node].status;
+bool Service::reports_state_hash(const nemesis::Node& node) const {
+  if (std::ranges::count(run_.script.settings.checks, "status") == 0) return false;
+  const auto status = run_.environment.status.query({node}, /*status=*/true, /*metrics=*/false)[node].status;
   return status.contains("applied_index") && status.contains("state_hash") &&
          std::holds_alternative<std::string>(status.at("state_hash"));
 }
 
-std::vector<MemberProgress> Executor::await_indexes(const nemesis::Nodes& members, Duration timeout) const {
+std::vector<MemberProgress> Service::await_indexes(const nemesis::Nodes& members, Duration timeout) const {
   std::vector<std::string> fields = index_fields;
-  std::erase_if(fields, [this](const std::string& field) { return !reports(target_, field); });
+  std::erase_if(fields, [this](const std::string& field) { return !reports(run_.target, field); });
   IndexGoals goals;
   nemesis::Nodes responded;  // only a member's first response raises the goals, which must not keep moving
   const auto write = [this] { return try_write(); };
   return await_members(timeout, write, [&] {
-    if (group_was_merged()) return std::vector<MemberProgress>(members.size(), {"", MemberState::unobservable, ""});
+    if (run_.group_was_merged())
+      return std::vector<MemberProgress>(members.size(), {"", MemberState::unobservable, ""});
     std::map<std::string, NodeView> views;
-    if (!fields.empty()) views = environment_.status.query(members, /*status=*/true, /*metrics=*/false);
+    if (!fields.empty()) views = run_.environment.status.query(members, /*status=*/true, /*metrics=*/false);
     for (const auto& [node, view] : views) {
       if (view.silent.empty() && responded.insert(node).second) raise_goals(node, view, fields, goals);
     }
@@ -192,11 +195,11 @@ std::vector<MemberProgress> Executor::await_indexes(const nemesis::Nodes& member
 }
 
 // The marker shows a member that is behind even if the sample of keys does not.
-std::vector<MemberProgress> Executor::await_local_reads(const nemesis::Nodes& members, Duration timeout) const {
+std::vector<MemberProgress> Service::await_local_reads(const nemesis::Nodes& members, Duration timeout) const {
   const auto write = [this] { return try_write(convergence_marker); };
   write();
   return await_members(timeout, write, [&] {
-    const LocalReads reads = clients_.read_locally(members);
+    const LocalReads reads = run_.clients.read_locally(members);
     // The reference has the marker, and as many members as possible agree with it.
     const auto rank = [&](const auto& one) {
       const auto agrees = [&](const auto& other) { return other.second == one.second; };
@@ -210,15 +213,15 @@ std::vector<MemberProgress> Executor::await_local_reads(const nemesis::Nodes& me
   });
 }
 
-std::vector<MemberProgress> Executor::await_members(Duration timeout, const std::function<Observation()>& write,
-                                                    const std::function<std::vector<MemberProgress>()>& compare) const {
-  const Time began = now();
+std::vector<MemberProgress> Service::await_members(Duration timeout, const std::function<Observation()>& write,
+                                                   const std::function<std::vector<MemberProgress>()>& compare) const {
+  const Time began = run_.now();
   Time next_write = began + std::min<Duration>(quiet_catch_up, timeout / 3);
   std::vector<MemberProgress> progress;
-  poll(timeout, [&] {
+  run_.poll(timeout, [&] {
     const bool all_respond = std::ranges::count(progress, MemberState::unresponsive, &MemberProgress::state) == 0;
-    if (now() >= next_write && (all_respond || now() - began > timeout / 2))
-      next_write = write().holds == true ? Scheduler::never : now() + quiet_catch_up;
+    if (run_.now() >= next_write && (all_respond || run_.now() - began > timeout / 2))
+      next_write = write().holds == true ? Scheduler::never : run_.now() + quiet_catch_up;
     progress = compare();
     return Observation{.holds = std::ranges::none_of(progress, is_pending)};
   });

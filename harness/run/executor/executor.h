@@ -14,45 +14,30 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/executor/environment.h"
-#include "harness/run/executor/fault_driver.h"
 #include "harness/run/executor/outcome.h"
 #include "harness/run/executor/progress.h"
 #include "harness/run/executor/resource_watch.h"
+#include "harness/run/executor/service.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "harness/spec/script/script.h"
 #include "harness/spec/target/target.h"
 
 namespace ordeal::harness {
 
-enum class RunState : std::uint8_t {
-  running,
-  interrupted,  // by a signal
-  decided       // the verdict is certain, so further steps would only delay it
-};
-
 class Executor {
  public:
-  struct Context {
-    Environment environment;
-    FaultDriver& faults;
-    Clients& clients;
-    std::function<Traffic()> traffic;     // needed if script::needs_packet_capture()
-    std::function<RunState()> supervise;  // called after every step, and at least every 50 ms while one waits
-  };
-  // The script and the target must outlive it.
-  Executor(const script::Script& script, const Target& target, Context context);
+  // `traffic` is needed if script::needs_packet_capture().
+  explicit Executor(RunContext run, std::function<Traffic()> traffic = {});
   ~Executor() { stop_bulk_.request_stop(); }
 
   // False: a step has proved the target invalid or unavailable. No step starts after `time_limit`, but one that has
   // started ends as usual, with its service probe.
   bool run(script::Duration time_limit = script::Duration::max());
   void finish();  // heals all faults, waits for open requests, and settles unfinished membership changes
-  bool accepts_writes() const { return try_write().holds == true; }
-  std::vector<MemberProgress> await_convergence() const;  // call it after finish(), once the load has stopped
-  // Writes to each group, and then to these keys. Call it last: a write may free a stuck follower, and the history does
-  // not record these writes.
-  FinalWrites await_final_writes(const std::vector<std::string>& keys = {}) const;
+  const Service& service() const { return service_; }
+  FinalWrites await_final_writes(const std::vector<std::string>& keys) const {
+    return service_.await_final_writes(keys, unhealed_.value_or(""));
+  }
 
  private:
   using Time = Scheduler::Time;
@@ -73,13 +58,11 @@ class Executor {
   Observation observe(const script::LogLine& line);
   Observation observe(const script::Progress& progress);
   Observation observe(const script::Elapsed& elapsed) const;
+  Observation observe(const script::ClientsContinue&) const { return service_.observe_clients(); }
   Observation bind(const script::Leader& wanted, const nemesis::Node& leader);
   void bind_any(const script::Leader& wanted);
   std::optional<Observation> find_unresponsive_leader(const script::Leader& wanted);
   void query(const Mentioned& mentioned);
-  // Repeats `observe` until its result holds or can never be decided, at most for `within`. Returns the last result.
-  Observation poll(Duration within, const std::function<Observation()>& observe) const;
-  void back_off(Time began) const;
 
   // fault_steps.cc
   std::size_t schedule_leading_faults(std::span<const script::Step> steps);
@@ -104,7 +87,7 @@ class Executor {
   StepOutcome execute(const script::ChangeMember& change);
   StepOutcome execute(const script::TransferLeadership& step);
   script::Call resolved(script::Call call) const;
-  std::future<checker::Event> send(const script::Call& call) const { return clients_.send(resolved(call)); }
+  std::future<checker::Event> send(const script::Call& call) const { return run_.clients.send(resolved(call)); }
   nemesis::Reconfiguration::Progress reconfigure(const script::ChangeMember& change, Duration within);
   Observation observe(const script::SameMembers& among) const;
 
@@ -112,8 +95,6 @@ class Executor {
   StepOutcome require_request(const script::Step& step, const std::string& missed);
   void require_restored_membership() const;
   std::string why_refusable(const script::Action& request) const;
-  bool is_quorum_at_risk() const;
-  nemesis::Nodes impaired_nodes() const;
 
   // operator_steps.cc
   StepOutcome execute(const script::Backup& step);
@@ -123,14 +104,6 @@ class Executor {
   WriteLog::Source shut_down(const nemesis::Node& survivor);
   StepOutcome check_rebuilt(const WriteLog::Source& source, const nemesis::Node& leader);
   Observation read_unrecorded(const nemesis::Node& leader, std::span<const StepKey> keys, RegisterValues& values) const;
-  nemesis::Nodes all_nodes() const;
-
-  // client_oracle.cc
-  StepOutcome await_clients(const script::Await& await);
-  StepOutcome diagnose_clients(Duration bound) const;
-  Observation observe(const script::ClientsContinue& clients) const;
-  nemesis::Nodes nodes_that_write(const nemesis::Nodes& nodes) const;
-  bool has_active_fault() const;
 
   // state_oracle.cc
   struct SavedState {
@@ -144,58 +117,21 @@ class Executor {
   SavedState save_state(const nemesis::Nodes& nodes) const;
   std::vector<KeyReading> read_keys(const nemesis::Nodes& nodes, const std::vector<std::string>& keys) const;
   std::string difference_from_saved(const KeyReading& reading) const;
-  std::string settled_members() const;
-  std::string members_listed_by(const nemesis::Node& node) const;
   Observation observe_saved_members(const nemesis::Nodes& nodes) const;
 
   // service_probe.cc
   StepOutcome probe_service(const script::Step& step, const std::string& missed);
-  nemesis::Nodes voters() const;
-  nemesis::Nodes failed_nodes() const;
-  nemesis::Nodes healthy_voters() const;
-  nemesis::Nodes committed_voters() const;
-  Observation try_write(std::int64_t value = 1, const checker::Group* group = nullptr,
-                        std::string_view key = probe_key) const;
-  Observation try_at_each_node(const script::Call& call, const checker::Group* group,
-                               const std::function<bool(const checker::Event&)>& accepts) const;
-  bool can_write_to(const checker::Group& group) const;
-  bool are_healthy(const std::vector<checker::Quorum>& quorums) const;
 
-  // final_write.cc
-  Observation try_read(std::int64_t value, const checker::Group* group, std::string_view key) const;
-  bool write_and_read(const checker::Group* group, std::span<const std::string> keys, FinalWrites& writes) const;
-
-  // convergence.cc
-  std::vector<MemberProgress> await_indexes(const nemesis::Nodes& members, Duration timeout) const;
-  std::vector<MemberProgress> await_local_reads(const nemesis::Nodes& members, Duration timeout) const;
-  std::vector<MemberProgress> await_members(Duration timeout, const std::function<Observation()>& write,
-                                            const std::function<std::vector<MemberProgress>()>& compare) const;
-  std::vector<MemberProgress> await_group_under_test() const;
-  std::vector<MemberProgress> await_other_groups() const;
-  bool reports_state_hash(const nemesis::Node& node) const;
-
-  Time now() const { return environment_.scheduler.now(); }
-  bool group_was_merged() const { return environment_.cluster.fate_of_group() == nemesis::GroupFate::merged; }
   bool group_has_changed() const;
   static constexpr const char* merged_note = "the group under test was merged into another group";
-  bool must_end() const { return supervise_() != RunState::running; }
   const nemesis::Node& node(const std::string& name) const { return bindings_.nodes.at(name); }
   nemesis::Nodes nodes(const script::Names& names) const;
-  std::optional<nemesis::Node> find_leader(const nemesis::Nodes& except = {}) const {
-    return environment_.status.find_leader(except, /*newly_elected=*/false);
-  }
 
-  const script::Script& script_;
-  const Target& target_;
-  const Environment environment_;
-  const std::vector<nemesis::Node> first_members_ = environment_.cluster.members();
-  FaultDriver& faults_;
-  Clients& clients_;
-  const std::function<RunState()> supervise_;
-  const Time run_start_ = now() - environment_.recorder.now();
-  const Duration service_bound_ = script_.settings.availability_within;  // for a connected majority
-  const Duration default_timeout_ = std::max<Duration>(std::chrono::seconds(15), service_bound_);
-
+  const RunContext run_;
+  const std::vector<nemesis::Node> first_members_ = run_.environment.cluster.members();
+  const Time run_start_ = run_.now() - run_.environment.recorder.now();
+  Membership membership_{run_};
+  Service service_{run_, membership_};
   ProgressWatch progress_;
   std::optional<ResourceWatch> resources_;  // from the first step that needs it
   Bindings bindings_;
@@ -215,10 +151,6 @@ class Executor {
   std::set<std::string> seen_activities_;
   std::map<std::string, ExecutedStep> missed_activities_;  // the first tolerated miss of each
   bool startup_looks_like_installation_ = false;           // even to the first leader, which had no snapshot to receive
-
-  nemesis::Nodes learners_;   // a step has added them, and no step has promoted them
-  nemesis::Nodes doubtful_;   // their addition or removal is indeterminate
-  nemesis::Nodes attempted_;  // a step expected their addition or removal to fail for the time being
 };
 
 }  // namespace ordeal::harness

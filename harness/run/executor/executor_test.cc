@@ -26,7 +26,7 @@ class Execution : public FakeEnvironmentTest {
   Verdict execute(const script::Script& script) {
     nodes_.actions.clear();
     FaultDriver faults(environment(time_));
-    Executor executor(script, target_, {environment(time_), faults, nodes_, {}, [this] { return state_; }});
+    Executor executor({script, target_, environment(time_), faults, nodes_, [this] { return state_; }});
     executor.run(time_limit_);
     executor.finish();
     Verdict worst = Verdict::valid;
@@ -49,9 +49,9 @@ class Execution : public FakeEnvironmentTest {
   script::Names lagging_members() {
     const script::Script script{.settings = Plan()};
     FaultDriver faults(environment(time_));
-    const Executor executor(script, target_, {environment(time_), faults, nodes_, {}, [this] { return state_; }});
+    const Executor executor({script, target_, environment(time_), faults, nodes_, [this] { return state_; }});
     script::Names lagging;
-    for (const MemberProgress& member : executor.await_convergence()) {
+    for (const MemberProgress& member : executor.service().await_convergence()) {
       if (member.state != MemberProgress::State::converged) lagging.push_back(member.node);
     }
     return lagging;

@@ -56,7 +56,7 @@ std::size_t Executor::schedule_leading_faults(std::span<const script::Step> step
     record(as_recorded(step, passed("scheduled")));
   }
   if (faults.empty()) return 0;
-  const FaultId first = faults_.schedule(faults, bindings_for(steps.first(faults.size())));
+  const FaultId first = run_.faults.schedule(faults, bindings_for(steps.first(faults.size())));
   for (std::size_t i = 0; i < faults.size(); ++i) {
     background_faults_[first + i] = &steps[i];
     if (!faults[i].name.empty()) named_faults_[faults[i].name] = first + i;
@@ -66,7 +66,7 @@ std::size_t Executor::schedule_leading_faults(std::span<const script::Step> step
 
 // A trigger keeps a copy of the bindings, of which a long script has thousands.
 Bindings Executor::bindings_for(std::span<const script::Step> steps) const {
-  script::Names names = node_names(cluster_size(target_, script_.settings.nodes) + script_.settings.spares);
+  script::Names names = node_names(cluster_size(run_.target, run_.script.settings.nodes) + run_.script.settings.spares);
   names.emplace_back(nemesis::clients_name);
   names.emplace_back(current_leader_name);
   for (const script::Step& step : steps) {
@@ -82,7 +82,7 @@ Bindings Executor::bindings_for(std::span<const script::Step> steps) const {
 
 bool Executor::background_fault_was_missed() const {
   return std::ranges::any_of(background_faults_, [this](const auto& entry) {
-    const FaultState fault = faults_.state(entry.first);
+    const FaultState fault = run_.faults.state(entry.first);
     const bool is_over = fault.phase == FaultState::Phase::skipped || fault.phase == FaultState::Phase::healed;
     return is_over && !fault.evidence.effect;
   });
@@ -90,7 +90,7 @@ bool Executor::background_fault_was_missed() const {
 
 void Executor::report_background_faults_without_effect() const {
   for (const auto& [id, step] : background_faults_) {
-    FaultState fault = faults_.state(id);
+    FaultState fault = run_.faults.state(id);
     if (fault.phase == FaultState::Phase::scheduled) fault.evidence.note = "the scenario ended before the fault's time";
     if (fault.evidence.effect) continue;
     // The step's variables may stand for other nodes by now.
@@ -120,12 +120,12 @@ StepOutcome Executor::execute(const script::Inject& inject) {
   if (!wait) return outcome;
   observe(script::Elapsed{*wait});
   if (!outcome.failed()) outcome = {};
-  for (const FaultId id : injected) add_part(outcome, require_effect(faults_.heal(id)));
+  for (const FaultId id : injected) add_part(outcome, require_effect(run_.faults.heal(id)));
   return outcome;
 }
 
 StepOutcome Executor::inject_now(const script::Inject& inject, std::vector<FaultId>& injected) {
-  const FaultState fault = faults_.inject(inject, bindings_);
+  const FaultState fault = run_.faults.inject(inject, bindings_);
   injected.push_back(fault.id);
   if (!inject.name.empty()) named_faults_[inject.name] = fault.id;
   // The effect of most faults is known only when they heal.
@@ -143,7 +143,7 @@ StepOutcome Executor::execute(const script::Heal& heal) {
   }
   for (const std::string& name : names) {
     const auto fault = named_faults_.extract(name);
-    add_part(outcome, require_effect(fault ? faults_.heal(fault.mapped())
+    add_part(outcome, require_effect(fault ? run_.faults.heal(fault.mapped())
                                            : nemesis::Evidence{.note = "the fault was not active"}));
   }
   return outcome;
@@ -158,10 +158,10 @@ StepOutcome Executor::restore(script::Heal::Kind kind, const script::Names& name
     StepOutcome part{StepEnd::missed, fmt::format("{} was not {}", node(name), state_before(kind))};
     if (!holders[name].empty()) part = {};
     for (const FaultId id : holders[name]) {
-      const FaultState fault = faults_.state(id);
+      const FaultState fault = run_.faults.state(id);
       add_part(part,
                std::ranges::includes(nodes(names), fault.aim.nodes)
-                   ? passed(evidence_summary(faults_.heal(id)))
+                   ? passed(evidence_summary(run_.faults.heal(id)))
                    : StepOutcome{StepEnd::missed, to_string(fault) + " heals only as a whole; name all of its nodes"});
     }
     add_part(outcome, part, node(name) + ": ");
@@ -171,7 +171,7 @@ StepOutcome Executor::restore(script::Heal::Kind kind, const script::Names& name
 
 std::vector<FaultId> Executor::faults_healed_by(script::Heal::Kind kind, const nemesis::Node& node) const {
   std::vector<FaultId> ids;
-  for (const FaultState& fault : faults_.active()) {
+  for (const FaultState& fault : run_.faults.active()) {
     if (healed_by(fault.step.fault) == kind && fault.aim.nodes.contains(node)) ids.push_back(fault.id);
   }
   return ids;
@@ -185,12 +185,12 @@ Observation Executor::observe(const script::FaultInjected& awaited) const {
 
 Observation Executor::observe(const nemesis::Trigger& trigger) const {
   const script::Step step{script::Await{trigger}};
-  const FaultId id = faults_.watch(trigger, bindings_for({&step, 1}));
-  return poll(Duration::max(), [&] { return observe_start_of(id); });
+  const FaultId id = run_.faults.watch(trigger, bindings_for({&step, 1}));
+  return run_.poll(Duration::max(), [&] { return observe_start_of(id); });
 }
 
 Observation Executor::observe_start_of(FaultId id) const {
-  const FaultState fault = faults_.state(id);
+  const FaultState fault = run_.faults.state(id);
   if (fault.phase == FaultState::Phase::scheduled) return {.holds = false, .seen = "its time or trigger has not come"};
   if (fault.phase != FaultState::Phase::skipped) return {.holds = true, .seen = fault.trigger};
   return {.lacking = fault.evidence.note.empty() ? fault.trigger : fault.evidence.note};

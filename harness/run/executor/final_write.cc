@@ -2,31 +2,32 @@
 
 #include <fmt/format.h>
 
-#include "harness/run/executor/executor.h"
+#include "harness/run/executor/service.h"
 #include "harness/spec/target/client_abilities.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 
-FinalWrites Executor::await_final_writes(const std::vector<std::string>& keys) const {
+FinalWrites Service::await_final_writes(const std::vector<std::string>& keys, const std::string& unhealed) const {
   const std::string no_quorum = "too few of its voters are running with intact files and a settled membership";
-  FinalWrites writes{.excuse = unhealed_.value_or("")};
-  if (connected_majority(voters(), failed_nodes(), {}).empty() || !are_healthy(clients_.other_quorums()))
+  FinalWrites writes{.excuse = unhealed};
+  if (connected_majority(membership_.voters(), membership_.failed_nodes(), {}).empty() ||
+      !membership_.are_healthy(run_.clients.other_quorums()))
     writes.excuse = no_quorum;
-  if (const std::string why = why_not_able(target_.client, "write", ""); !why.empty()) {
+  if (const std::string why = why_not_able(run_.target.client, "write", ""); !why.empty()) {
     writes.not_checked = {"no write was sent after the load, because the client " + why};
     return writes;
   }
   // Some targets accept only integers as keys, which is all that a plan's load needs.
   const std::string probe_keys[] = {std::string(probe_key), "999999999"};
   std::uint64_t without_keys = 0;
-  for (const auto& [group, quorums, views] : clients_.listed_groups()) {
+  for (const auto& [group, quorums, views] : run_.clients.listed_groups()) {
     if (!can_write_to(group)) {
       ++without_keys;
     } else if (write_and_read(&group, std::span(probe_keys).first(1), writes)) {
       ++writes.accepted;
     } else {
-      writes.excuse = unhealed_.value_or(are_healthy(quorums) ? "" : no_quorum);
+      writes.excuse = !unhealed.empty() || membership_.are_healthy(quorums) ? unhealed : no_quorum;
       return writes;
     }
   }
@@ -35,19 +36,20 @@ FinalWrites Executor::await_final_writes(const std::vector<std::string>& keys) c
   if (writes.accepted == 0 && write_and_read(nullptr, probe_keys, writes)) ++writes.accepted;
   // A target may have shards that its file does not describe.
   for (const std::string& key : keys) {
-    if (!target_.groups && writes.failure.empty()) write_and_read(nullptr, {&key, 1}, writes);
+    if (!run_.target.groups && writes.failure.empty()) write_and_read(nullptr, {&key, 1}, writes);
   }
   return writes;
 }
 
 // Any one of the keys suffices. Each attempt writes again, because an earlier indeterminate write may land at any time.
-bool Executor::write_and_read(const checker::Group* group, std::span<const std::string> keys,
-                              FinalWrites& writes) const {
+bool Service::write_and_read(const checker::Group* group, std::span<const std::string> keys,
+                             FinalWrites& writes) const {
   constexpr std::int64_t marker = 3;  // no other probe writes this value
-  const Duration timeout = faults_.with_tcp_backoff(std::max(script_.settings.recovery_within, service_bound_));
-  const bool can_read = why_not_able(target_.client, "read", "linearizable").empty();
+  const Duration timeout =
+      run_.faults.with_tcp_backoff(std::max(run_.script.settings.recovery_within, run_.service_bound));
+  const bool can_read = why_not_able(run_.target.client, "read", "linearizable").empty();
   bool was_accepted = false, was_missing = false;
-  const Observation last = poll(timeout, [&] {
+  const Observation last = run_.poll(timeout, [&] {
     Observation observed;
     for (const std::string& key : keys) {
       observed = try_write(marker, group, key);
@@ -77,10 +79,10 @@ bool Executor::write_and_read(const checker::Group* group, std::span<const std::
 }
 
 // Holds if any node returns the value. It is undecided if no node returns anything.
-Observation Executor::try_read(std::int64_t value, const checker::Group* group, std::string_view key) const {
+Observation Service::try_read(std::int64_t value, const checker::Group* group, std::string_view key) const {
   bool was_served = false;
   Observation observed = try_at_each_node(
-      {.at = {}, .f = "read", .key = std::string(key), .timeout = service_bound_ / 2, .recorded = false}, group,
+      {.at = {}, .f = "read", .key = std::string(key), .timeout = run_.service_bound / 2, .recorded = false}, group,
       [&](const checker::Event& completion) {
         was_served |= completion.type == checker::EventType::ok;
         return completion.type == checker::EventType::ok && completion.value == checker::Value(value);

@@ -35,12 +35,12 @@ bool causes_absence(const nemesis::Fault& fault) {
 
 StepOutcome Executor::execute(const script::Backup& step) {
   const nemesis::Node at = node(step.at);
-  if (faults_.damaged().contains(at)) return {StepEnd::missed, "a fault has corrupted the files of " + at};
-  const Duration began = environment_.recorder.now();
-  const nemesis::Reply reply = environment_.control.back_up(at);
+  if (run_.faults.damaged().contains(at)) return {StepEnd::missed, "a fault has corrupted the files of " + at};
+  const Duration began = run_.environment.recorder.now();
+  const nemesis::Reply reply = run_.environment.control.back_up(at);
   if (!reply.accepted) return {StepEnd::missed, reply.said};
-  backup_ = {.from = target_.backup->may_lag ? Duration::min() : began,
-             .to = environment_.recorder.now(),
+  backup_ = {.from = run_.target.backup->may_lag ? Duration::min() : began,
+             .to = run_.environment.recorder.now(),
              .from_words = fmt::format("the backup at {} began", at),
              .to_words = fmt::format("the backup at {} had ended", at)};
   return passed("saved in " + duration_text(backup_->to - began));
@@ -49,8 +49,8 @@ StepOutcome Executor::execute(const script::Backup& step) {
 StepOutcome Executor::execute(const script::Rebuild& step) {
   const nemesis::Node survivor = step.from_backup ? "" : node(step.survivor);
   if (step.from_backup && !backup_) return {StepEnd::missed, "no backup step has succeeded"};
-  if (!step.from_backup && (!voters().contains(survivor) || faults_.damaged().contains(survivor) ||
-                            doubtful_.contains(survivor) || attempted_.contains(survivor)))
+  if (!step.from_backup && (!membership_.voters().contains(survivor) || run_.faults.damaged().contains(survivor) ||
+                            membership_.undecided().contains(survivor)))
     return {StepEnd::missed, survivor + " is not known to be a voter with intact files"};
   StepOutcome outcome = rebuild(survivor);
   outcome.anomaly = fmt::format("{}-{}", step.from_backup ? "restore" : "recover",
@@ -60,74 +60,68 @@ StepOutcome Executor::execute(const script::Rebuild& step) {
 
 StepOutcome Executor::rebuild(const nemesis::Node& survivor) {
   const WriteLog::Source source = shut_down(survivor);
-  environment_.recorder.record(harness_event(checker::cluster_rebuilt, {{"is_complete", false}}));
-  nemesis::Reply reply = environment_.control.rebuild(survivor);
+  run_.environment.recorder.record(harness_event(checker::cluster_rebuilt, {{"is_complete", false}}));
+  nemesis::Reply reply = run_.environment.control.rebuild(survivor);
   if (!reply.accepted) return {StepEnd::unavailable, reply.said};
 
   std::optional<nemesis::Node> leader;
   const auto await_service = [&] {
-    return poll(script_.settings.recovery_within, [&] {
-      leader = accepts_writes() ? find_leader().value_or(environment_.cluster.nodes().front()) : "";
+    return run_.poll(run_.script.settings.recovery_within, [&] {
+      leader = service_.accepts_writes() ? run_.find_leader().value_or(run_.environment.cluster.nodes().front()) : "";
       return Observation{.holds = !leader->empty()};
     });
   };
   const StepOutcome stalled{StepEnd::unavailable, "the new cluster accepted no write within " +
-                                                      duration_text(script_.settings.recovery_within)};
+                                                      duration_text(run_.script.settings.recovery_within)};
   if (await_service().holds != true) return stalled;
-  reply = environment_.control.finish_rebuild(survivor, *leader);
+  reply = run_.environment.control.finish_rebuild(survivor, *leader);
   if (!reply.accepted) return {StepEnd::unavailable, "an `after-start` request failed: " + reply.said};
   if (await_service().holds != true) return stalled;
-  environment_.recorder.record(harness_event(checker::cluster_rebuilt, {{"is_complete", true}}));
-  faults_.change_roster([now = all_nodes()](nemesis::Roster& roster) { roster.voters = now; });
+  run_.environment.recorder.record(harness_event(checker::cluster_rebuilt, {{"is_complete", true}}));
+  membership_.set_voters(run_.all_nodes());
   return check_rebuilt(source, *leader);
 }
 
 // Ends all requests and faults, and leaves every node stopped. Returns what is known about the data that remains.
 WriteLog::Source Executor::shut_down(const nemesis::Node& survivor) {
-  faults_.heal_all([](const nemesis::Fault& fault) { return !causes_absence(fault); });
+  run_.faults.heal_all([](const nemesis::Fault& fault) { return !causes_absence(fault); });
   std::exchange(stop_bulk_, {}).request_stop();
   for (const auto& [name, response] : requests_) response.wait();
   for (const auto& result : bulk_results_) result.wait();
 
   RegisterValues held;
-  if (!survivor.empty() && why_not_able(target_.client, "read", "local").empty()) {
-    const LocalReads reads = clients_.read_locally({survivor});
+  if (!survivor.empty() && why_not_able(run_.target.client, "read", "local").empty()) {
+    const LocalReads reads = run_.clients.read_locally({survivor});
     const std::vector<Outcome>& outcomes = reads.outcomes.at(survivor);
     for (std::size_t i = 0; i < outcomes.size() && outcomes[i].type == checker::EventType::ok; ++i)
       held[reads.keys[i]] = outcomes[i].value;
   }
-  faults_.change_roster([](nemesis::Roster& roster) {
-    roster = {.followers_list_members = roster.followers_list_members,
-              .revision = roster.revision,
-              .voters = nemesis::Nodes(),
-              .on_voters_changed = roster.on_voters_changed};
-  });
-  for (nemesis::Nodes* nodes : {&learners_, &doubtful_, &attempted_}) nodes->clear();
+  membership_.forget();
   saved_.reset();
   named_faults_.clear();
   // After a crash, a correct server may not know that the last entries which it has applied are committed.
-  if (!environment_.control.shut_down(survivor)) held.clear();
-  faults_.heal_active();
+  if (!run_.environment.control.shut_down(survivor)) held.clear();
+  run_.faults.heal_active();
   if (survivor.empty()) return *backup_;
-  return {.from = clients_.writes().earliest_moment(held),
+  return {.from = run_.clients.writes().earliest_moment(held),
           .from_words = fmt::format("the newest write that {} had applied began", survivor),
           .has_uncommitted_writes = true};
 }
 
 StepOutcome Executor::check_rebuilt(const WriteLog::Source& source, const nemesis::Node& leader) {
-  const std::vector<StepKey> keys = clients_.keys().all();
+  const std::vector<StepKey> keys = run_.clients.keys().all();
   RegisterValues values;
   if (const Observation read = read_unrecorded(leader, keys, values); read.holds != true)
     return {StepEnd::unavailable, read.seen};
-  const std::optional<std::string> contradiction = clients_.writes().contradiction(values, source);
-  for (const auto& [key, value] : values) clients_.record_write(leader, key, value);
+  const std::optional<std::string> contradiction = run_.clients.writes().contradiction(values, source);
+  for (const auto& [key, value] : values) run_.clients.record_write(leader, key, value);
   if (contradiction) return {.end = StepEnd::violated, .detail = *contradiction, .anomaly = "changes-state"};
-  read_keys(all_nodes(), sample_keys(keys, 32));  // the checker then sees a node with another state
+  read_keys(run_.all_nodes(), sample_keys(keys, 32));  // the checker then sees a node with another state
 
-  const std::string declared = settled_members();
-  const Observation members = poll(script_.settings.recovery_within, [&] {
-    for (const nemesis::Node& node : declared.empty() ? nemesis::Nodes() : all_nodes()) {
-      if (const std::string listed = members_listed_by(node); !listed.empty() && listed != declared)
+  const std::string declared = membership_.settled_members();
+  const Observation members = run_.poll(run_.script.settings.recovery_within, [&] {
+    for (const nemesis::Node& node : declared.empty() ? nemesis::Nodes() : run_.all_nodes()) {
+      if (const std::string listed = membership_.members_listed_by(node); !listed.empty() && listed != declared)
         return Observation{.holds = false, .seen = fmt::format("{} lists {} instead of {}", node, listed, declared)};
     }
     return Observation{.holds = true};
@@ -141,7 +135,7 @@ StepOutcome Executor::check_rebuilt(const WriteLog::Source& source, const nemesi
   if (kept == 0 && source.from == Duration::min())
     return {StepEnd::missed, "no key has a value, and nothing shows that any should"};
   return passed(fmt::format("{} of {} have a value, and form a state of the history; the members are {}", kept,
-                            counted(values.size(), "key"), fmt::join(all_nodes(), ", ")));
+                            counted(values.size(), "key"), fmt::join(run_.all_nodes(), ", ")));
 }
 
 // The history must not have these reads, since they may return values that were overwritten.
@@ -149,12 +143,12 @@ Observation Executor::read_unrecorded(const nemesis::Node& leader, std::span<con
                                       RegisterValues& values) const {
   constexpr std::size_t concurrency = 16;
   for (; !keys.empty(); keys = keys.subspan(std::min(concurrency, keys.size()))) {
-    Observation observed = poll(service_bound_, [&] {
-      const nemesis::Node at = environment_.cluster.leader().value_or(leader);
+    Observation observed = run_.poll(run_.service_bound, [&] {
+      const nemesis::Node at = run_.environment.cluster.leader().value_or(leader);
       std::map<std::string, std::future<checker::Event>> responses;
       for (const StepKey& key : keys.first(std::min(concurrency, keys.size()))) {
         if (!values.contains(key.name))
-          responses[key.name] = clients_.send({.at = at, .f = "read", .key = key.name, .recorded = false});
+          responses[key.name] = run_.clients.send({.at = at, .f = "read", .key = key.name, .recorded = false});
       }
       Observation all{.holds = true};
       for (auto& [key, response] : responses) {
@@ -176,67 +170,58 @@ StepOutcome Executor::execute(const script::MoveMember& step) {
   constexpr std::chrono::seconds request_timeout{2};
   const nemesis::Node from = node(step.node), to = node(step.to);
   unheeded_.reset();
-  if (!environment_.control.spares().contains(to) && !faults_.roster().removed.contains(to))
+  if (!run_.environment.control.spares().contains(to) && !run_.faults.roster().removed.contains(to))
     return {StepEnd::missed, to + " is a member already"};
-  if (failed_nodes().contains(from)) return {StepEnd::missed, from + " is not known to be a healthy member"};
+  if (membership_.failed_nodes().contains(from))
+    return {StepEnd::missed, from + " is not known to be a healthy member"};
   nemesis::Node leader;
   nemesis::Members members;
   const auto listed = [&](const nemesis::Node& member) {
-    leader = find_leader().value_or(leader);
+    leader = run_.find_leader().value_or(leader);
     members = leader.empty() ? nemesis::Members()
-                             : environment_.control.members(leader, request_timeout).value_or(nemesis::Members());
+                             : run_.environment.control.members(leader, request_timeout).value_or(nemesis::Members());
     return nemesis::find_member(members, member) != nullptr;
   };
-  if (poll(default_timeout_, [&] { return Observation{.holds = listed(from)}; }).holds != true)
+  if (run_.poll(run_.default_timeout, [&] { return Observation{.holds = listed(from)}; }).holds != true)
     return {StepEnd::missed, "no leader lists " + from};
   nemesis::Member moved = *nemesis::find_member(members, from);
   moved.node = to;
 
-  const nemesis::Nodes before = voters();
-  faults_.change_roster([](nemesis::Roster& roster) { roster.voters.emplace(); });
+  const nemesis::Nodes before = membership_.voters();
+  membership_.set_voters({});
   bool is_in_doubt = false;
-  const Observation announced = poll(default_timeout_, [&] {
+  const Observation announced = run_.poll(run_.default_timeout, [&] {
     if (listed(to)) return Observation{.holds = true};
-    unheeded_ = environment_.control.announce_move(leader, moved, request_timeout);
+    unheeded_ = run_.environment.control.announce_move(leader, moved, request_timeout);
     is_in_doubt |= unheeded_->in_doubt;
     return Observation{.holds = unheeded_->accepted};
   });
   if (announced.holds != true) {
-    if (is_in_doubt) doubtful_.insert({from, to});
-    if (!is_in_doubt) faults_.change_roster([&](nemesis::Roster& roster) { roster.voters = before; });
+    if (is_in_doubt) membership_.note_indeterminate(from), membership_.note_indeterminate(to);
+    if (!is_in_doubt) membership_.set_voters(before);
     return {StepEnd::timed_out, fmt::format("the new address was not accepted within {}: {}",
-                                            duration_text(default_timeout_), unheeded_->said)};
+                                            duration_text(run_.default_timeout), unheeded_->said)};
   }
 
-  environment_.control.move_server(from, to);
+  run_.environment.control.move_server(from, to);
   // A cluster that notices the address by itself may admit the server as a learner first.
-  const Duration within = default_timeout_ + target_.members->joins_within;
-  const Observation arrived = poll(within, [&] {
+  const Duration within = run_.default_timeout + run_.target.members->joins_within;
+  const Observation arrived = run_.poll(within, [&] {
     return Observation{.holds = listed(to) && nemesis::find_member(members, from) == nullptr &&
                                 (nemesis::find_member(members, to)->voter || !moved.voter)};
   });
   const std::string seen = nemesis::describe_members(members);
-  if (learners_.erase(from) > 0) learners_.insert(to);
-  faults_.change_roster([&](nemesis::Roster& roster) {
-    if (roster.learners.erase(from) > 0) roster.learners.insert(to);
-    roster.removed.erase(to);
-    roster.disturbed.erase(from);
-  });
+  membership_.note_moved(from, to);
   if (arrived.holds != true)
-    return {.end = has_active_fault() ? StepEnd::missed : StepEnd::unavailable,
+    return {.end = run_.has_active_fault() ? StepEnd::missed : StepEnd::unavailable,
             .detail = fmt::format("{} after the move, the leader listed {}", duration_text(within), seen),
             .anomaly = "move-fails"};
-  faults_.change_roster([now = voters()](nemesis::Roster& roster) { roster.voters = now; });
-  if (nemesis::find_member(members, to)->voter != moved.voter && target_.members->promote)
+  membership_.set_voters(membership_.voters());
+  if (nemesis::find_member(members, to)->voter != moved.voter && run_.target.members->promote)
     return {.end = StepEnd::violated,
             .detail = "the learner became a voter without a promotion: " + seen,
             .anomaly = "move-promotes-learner"};
   return passed(seen);
-}
-
-nemesis::Nodes Executor::all_nodes() const {
-  const std::vector<nemesis::Node> nodes = environment_.cluster.nodes();
-  return {nodes.begin(), nodes.end()};
 }
 
 }  // namespace ordeal::harness

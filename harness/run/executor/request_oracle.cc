@@ -28,57 +28,36 @@ std::string_view request_word(const script::Action& request) {
 
 }  // namespace
 
-// Unlike failed_nodes(), without those whose only problem is an undecided change.
-nemesis::Nodes Executor::impaired_nodes() const {
-  nemesis::Nodes impaired = faults_.damaged();
-  for (FaultState& fault : faults_.active()) impaired.merge(fault.aim.nodes);
-  for (const nemesis::Node& node : environment_.cluster.nodes()) {
-    if (environment_.cluster.processes(node).empty()) impaired.insert(node);
-  }
-  return impaired;
-}
-
 // Empty: a cluster with a healthy majority must carry it out.
 std::string Executor::why_refusable(const script::Action& request) const {
   using enum script::ChangeMember::Kind;
-  const nemesis::Roster roster = faults_.roster();
+  const nemesis::Roster roster = run_.faults.roster();
   const auto* transfer = std::get_if<script::TransferLeadership>(&request);
   const auto* change = std::get_if<script::ChangeMember>(&request);
   const nemesis::Node subject = node(transfer != nullptr ? transfer->to
                                      : change != nullptr ? change->node
                                                          : std::get<script::MoveMember>(request).node);
-  nemesis::Nodes undecided = doubtful_, after = voters(), healthy = after;
-  undecided.insert(attempted_.begin(), attempted_.end());
-  for (const auto& [node, open] : roster.open_requests) undecided.insert(node);
+  nemesis::Nodes undecided = membership_.undecided(), after = membership_.voters(), healthy = after;
   if (transfer == nullptr) undecided.erase(subject);
   if (!undecided.empty()) return fmt::format("the membership of {} is undecided", *undecided.begin());
-  const nemesis::Nodes impaired = impaired_nodes();
+  const nemesis::Nodes impaired = membership_.impaired_nodes();
   std::erase_if(healthy, [&](const nemesis::Node& one) { return impaired.contains(one); });
 
   if (change != nullptr && change->kind == remove) {
     after.erase(subject);
-    if (std::ssize(after) < target_.nodes.least) return "the removal would leave too few voters";
+    if (std::ssize(after) < run_.target.nodes.least) return "the removal would leave too few voters";
     return nemesis::VotingGroup(after).has_majority_in(healthy) ? "" : "no healthy majority would remain";
   }
   if (impaired.contains(subject)) return subject + " is not healthy";
   if (transfer != nullptr) {
-    if (!target_.leader) return "the leader was only inferred";
+    if (!run_.target.leader) return "the leader was only inferred";
     return after.contains(subject) ? "" : subject + " is not a voter";
   }
   if (change == nullptr) return "";
   if (change->kind == promote) return roster.learners.contains(subject) ? "" : subject + " is not a learner";
   if (!roster.learners.empty()) return "the cluster has a learner already";
   after.insert(subject);
-  return std::ssize(after) > target_.nodes.most ? "the cluster would be too large" : "";
-}
-
-// Whether the healthy voters alone would be no majority of a cluster with one more voter.
-bool Executor::is_quorum_at_risk() const {
-  nemesis::Nodes larger = voters(), healthy = larger;
-  for (const nemesis::Node& node : impaired_nodes()) healthy.erase(node);
-  if (healthy == larger) return false;
-  larger.insert("another");
-  return !nemesis::VotingGroup(larger).has_majority_in(healthy);
+  return std::ssize(after) > run_.target.nodes.most ? "the cluster would be too large" : "";
 }
 
 StepOutcome Executor::require_request(const script::Step& step, const std::string& missed) {
@@ -86,7 +65,7 @@ StepOutcome Executor::require_request(const script::Step& step, const std::strin
   const auto excused = [&](const std::string& why) { return StepOutcome{StepEnd::missed, missed + "; " + why}; };
   const auto why_excused = [&]() -> std::string {
     if (!unheeded_) return "the cluster still accepts writes";
-    if (unheeded_->declared == always || (unheeded_->declared == if_quorum_at_risk && is_quorum_at_risk()))
+    if (unheeded_->declared == always || (unheeded_->declared == if_quorum_at_risk && membership_.is_quorum_at_risk()))
       return "the target file declares this refusal";
     const std::string why = why_refusable(step.action);
     return why.empty() ? "" : "the target may refuse that, because " + why;
@@ -94,10 +73,10 @@ StepOutcome Executor::require_request(const script::Step& step, const std::strin
   if (const std::string why = why_excused(); !why.empty()) return excused(why);
   const StepOutcome again = std::visit([this](const auto& action) { return execute(action); }, step.action);
   if (again.end == StepEnd::violated) return again;
-  if (again.end != StepEnd::timed_out || must_end())
+  if (again.end != StepEnd::timed_out || run_.must_end())
     return excused("when it was repeated in a cluster that accepted writes: " + again.detail);
   if (const std::string why = why_excused(); !why.empty()) return excused(why);
-  if (!accepts_writes()) return excused("the cluster has stopped accepting writes meanwhile");
+  if (!service_.accepts_writes()) return excused("the cluster has stopped accepting writes meanwhile");
   return {.end = StepEnd::unavailable,
           .detail = fmt::format("{}; the request was legal, and the cluster accepted writes. {}", again.detail,
                                 refusal_advice),
@@ -106,9 +85,9 @@ StepOutcome Executor::require_request(const script::Step& step, const std::strin
 
 // A membership fault is undone after all other faults have healed, with retries for the whole bound.
 void Executor::require_restored_membership() const {
-  const std::string refusal = faults_.roster().refusal;
-  if (refusal.empty() || !impaired_nodes().empty() || must_end() || !accepts_writes()) return;
-  environment_.recorder.record(step_event(
+  const std::string refusal = run_.faults.roster().refusal;
+  if (refusal.empty() || !membership_.impaired_nodes().empty() || run_.must_end() || !service_.accepts_writes()) return;
+  run_.environment.recorder.record(step_event(
       {.text = membership_restore_step,
        .result = StepResult::failed,
        .verdict = checker::Verdict::unavailable,

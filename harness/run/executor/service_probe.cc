@@ -46,41 +46,40 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   // No bound is declared for a slow or erratic node. Raft also guarantees no progress under every partial partition, so
   // a partition stays only where the script meant the cluster to serve under it. Around a wrongly inferred
   // leader, it is not the partition that the script meant.
-  const bool keeps_partitions = on_course_ && clients_.other_quorums().empty() &&
-                                !script::relies_on_inferred_leader(script_, target_) &&
+  const bool keeps_partitions = on_course_ && run_.clients.other_quorums().empty() &&
+                                !script::relies_on_inferred_leader(run_.script, run_.target) &&
                                 (script::awaited<script::Leader>(step) || script::call_in(step));
   const auto heals = [&](const nemesis::Fault& fault) {
     using namespace nemesis;
     return is_one_of<Partition>(fault) ? !keeps_partitions
                                        : !is_one_of<Kill, Stop, Pause, PowerFailure, CorruptFile>(fault);
   };
-  const auto unsettled = faults_.heal_all(heals);
+  const auto unsettled = run_.faults.heal_all(heals);
   if (unsettled) return outcome(StepEnd::missed, *unsettled);
-  const Duration timeout = faults_.with_tcp_backoff(service_bound_);
+  const Duration timeout = run_.faults.with_tcp_backoff(run_.service_bound);
   const std::string bound = duration_text(timeout);
   nemesis::Grudge dropped;
-  for (FaultState& fault : faults_.active()) {
+  for (FaultState& fault : run_.faults.active()) {
     for (auto& [receiver, senders] : fault.aim.grudge) dropped[receiver].merge(senders);
   }
 
-  nemesis::Nodes possible_voters = voters();
-  possible_voters.insert(doubtful_.begin(), doubtful_.end());
-  for (const auto& [node, request] : faults_.roster().open_requests) possible_voters.insert(node);
+  const nemesis::Nodes possible_voters = membership_.possible_voters();
   const auto majority = [&] {
-    const std::vector<checker::Quorum> others = clients_.other_quorums();
-    if (!others.empty() && (!dropped.empty() || !are_healthy(others))) return nemesis::Nodes();
+    const std::vector<checker::Quorum> others = run_.clients.other_quorums();
+    if (!others.empty() && (!dropped.empty() || !membership_.are_healthy(others))) return nemesis::Nodes();
     // A gateway may keep sending requests to a learner or a removed member.
-    const Role* role = find_role(target_, target_.group);
-    if (role != nullptr && !role->serves && voters().size() < role->nodes.size()) return nemesis::Nodes();
+    const Role* role = find_role(run_.target, run_.target.group);
+    if (role != nullptr && !role->serves && membership_.voters().size() < role->nodes.size()) return nemesis::Nodes();
     // However the undecided changes end, the voters are among these nodes.
-    const bool all_are_healthy = !has_active_fault() && faults_.damaged().empty() && faults_.roster().joining.empty() &&
-                                 std::ranges::includes(environment_.cluster.running(), possible_voters);
-    return all_are_healthy ? possible_voters : connected_majority(possible_voters, failed_nodes(), dropped);
+    const bool all_are_healthy = !run_.has_active_fault() && run_.faults.damaged().empty() &&
+                                 run_.faults.roster().joining.empty() &&
+                                 std::ranges::includes(run_.environment.cluster.running(), possible_voters);
+    return all_are_healthy ? possible_voters : connected_majority(possible_voters, membership_.failed_nodes(), dropped);
   };
   const std::string no_majority =
       "no majority of the voters is running and connected, so the cluster is not required to serve";
   if (majority().empty()) return outcome(StepEnd::missed, no_majority);
-  if (const Observation write = poll(timeout, [&] { return try_write(); }); write.holds != true) {
+  if (const Observation write = run_.poll(timeout, [&] { return service_.try_write(); }); write.holds != true) {
     if (!write.lacking.empty()) return outcome(StepEnd::missed, write.lacking);
     const nemesis::Nodes still = majority();  // a node may have crashed meanwhile
     if (still.empty()) return outcome(StepEnd::missed, no_majority);
@@ -94,9 +93,9 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
 
   const std::string serves = "the cluster still accepts writes";
   if (!dropped.empty()) return outcome(StepEnd::missed, serves);
-  const nemesis::Nodes healthy = healthy_voters();
+  const nemesis::Nodes healthy = membership_.healthy_voters();
   bool all_caught_up = true;
-  for (const MemberProgress& member : await_indexes(healthy, timeout)) {
+  for (const MemberProgress& member : service_.await_indexes(healthy, timeout)) {
     all_caught_up &= member.state == MemberProgress::State::converged;
     if (member.state != MemberProgress::State::behind) continue;
     StepOutcome behind = outcome(
@@ -108,14 +107,15 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   // The configuration is part of the log, so voters that have committed the same entries must agree on it.
   if (all_caught_up && script::awaited<script::SameMembers>(step)) {
     nemesis::Nodes level;
-    if (!has_active_fault() && faults_.damaged().empty()) {
-      for (const MemberProgress& member : await_indexes(listed_by_all(voters(), environment_.control), timeout)) {
+    if (!run_.has_active_fault() && run_.faults.damaged().empty()) {
+      for (const MemberProgress& member :
+           service_.await_indexes(listed_by_all(membership_.voters(), run_.environment.control), timeout)) {
         if (member.state == MemberProgress::State::converged) level.insert(member.node);
       }
     }
-    const Observation agreed = poll(service_bound_, [&] {
+    const Observation agreed = run_.poll(run_.service_bound, [&] {
       // A node whose removal was attempted is still a member as long as the others say so.
-      nemesis::Nodes among = listed_by_all(level, environment_.control);
+      nemesis::Nodes among = listed_by_all(level, run_.environment.control);
       among.insert(healthy.begin(), healthy.end());
       return observe(script::SameMembers{{among.begin(), among.end()}});
     });
@@ -126,97 +126,6 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
                           std::holds_alternative<script::TransferLeadership>(step.action) ||
                           std::holds_alternative<script::MoveMember>(step.action);
   return is_request ? require_request(step, missed) : outcome(StepEnd::missed, serves);
-}
-
-bool Executor::can_write_to(const checker::Group& group) const {
-  return why_not_able(target_.client, "write", "").empty() &&
-         group.keys.contains(group.keys.place(std::string(probe_key)));
-}
-
-bool Executor::are_healthy(const std::vector<checker::Quorum>& quorums) const {
-  std::vector<nemesis::Node> healthy = environment_.cluster.nodes();
-  for (const nemesis::Node& node : failed_nodes()) std::erase(healthy, node);
-  return std::ranges::all_of(quorums, [&](const checker::Quorum& quorum) { return quorum.is_met_by(healthy); });
-}
-
-nemesis::Nodes Executor::voters() const {
-  const nemesis::Roster roster = faults_.roster();
-  nemesis::Nodes voters;
-  for (const nemesis::Node& node : nemesis::VotingGroup::of_cluster(environment_.cluster.members()).voters()) {
-    if (!roster.removed.contains(node) && !roster.learners.contains(node)) voters.insert(node);
-  }
-  return voters;
-}
-
-// The nodes of which no service can be demanded, including those that may have been removed.
-nemesis::Nodes Executor::failed_nodes() const {
-  nemesis::Nodes failed = impaired_nodes();
-  for (nemesis::Nodes more : {doubtful_, attempted_}) failed.merge(more);
-  for (const auto& [node, request] : faults_.roster().open_requests) failed.insert(node);
-  return failed;
-}
-
-nemesis::Nodes Executor::healthy_voters() const {
-  nemesis::Nodes healthy = voters();
-  for (const nemesis::Node& node : failed_nodes()) healthy.erase(node);
-  return healthy;
-}
-
-// The voters that the leader lists after a new write, which commits or overwrites every change that was pending. None
-// if the cluster does not get that far.
-nemesis::Nodes Executor::committed_voters() const {
-  nemesis::Nodes voters;
-  poll(service_bound_, [&] {
-    const auto leader = try_write().holds == false ? std::nullopt : find_leader();
-    const auto members = leader ? environment_.control.members(*leader, std::chrono::seconds(2)) : std::nullopt;
-    for (const nemesis::Member& member : members.value_or(nemesis::Members())) {
-      if (member.voter) voters.insert(member.node);
-    }
-    return Observation{.holds = members.has_value()};
-  });
-  return voters;
-}
-
-// Holds if a write succeeds at any node.
-Observation Executor::try_write(std::int64_t value, const checker::Group* group, std::string_view key) const {
-  // The history has no later read of the key, so the writes can stay out of it.
-  script::Call call{.at = {},
-                    .f = "write",
-                    .key = std::string(key),
-                    .value = value,
-                    .timeout = service_bound_ / 2,
-                    .recorded = false};
-  const auto is_supported = [&] { return why_not_able(target_.client, call.f, call.read_modes.front()).empty(); };
-  if (!is_supported()) call.f = "read", call.value = {};
-  if (!is_supported()) return {.lacking = "the client can neither write nor read a key, so service was not probed"};
-  return try_at_each_node(call, group, [](const checker::Event& end) { return end.type == checker::EventType::ok; });
-}
-
-// The leader is tried alone first, since every entry brings the next snapshot closer, which may free a stuck follower.
-Observation Executor::try_at_each_node(const script::Call& call, const checker::Group* group,
-                                       const std::function<bool(const checker::Event&)>& accepts) const {
-  const auto request = [&](const nemesis::Node& node, Duration timeout) {
-    script::Call one = call;
-    one.at = node;
-    one.timeout = timeout;
-    return group != nullptr ? clients_.send_to(*group, one) : send(one);
-  };
-  const nemesis::Node leader = environment_.cluster.leader().value_or(environment_.cluster.nodes().front());
-  if (accepts(request(leader, call.timeout / 5).get())) return {.holds = true};
-  std::map<nemesis::Node, std::future<checker::Event>> responses;
-  for (const nemesis::Node& node : environment_.cluster.nodes()) responses[node] = request(node, call.timeout);
-  Observation observed{.holds = false};
-  for (auto& [node, response] : responses) {
-    const checker::Event completion = response.get();
-    if (accepts(completion)) observed.holds = true;
-    observed.seen += fmt::format("{}{}: {}", observed.seen.empty() ? "" : ", ", node, completion.error);
-    if (const auto* text = completion.value.get_if<std::string>(); text != nullptr && !completion.error.empty()) {
-      observed.seen += fmt::format(" \"{}\"", *text);
-    } else if (completion.error.empty()) {
-      observed.seen += fmt::format("{:.100}", to_string(completion.value));
-    }
-  }
-  return observed;
 }
 
 }  // namespace ordeal::harness

@@ -32,37 +32,31 @@ std::string key_state(const KeyReading& reading) {
                      revisions.version, revisions.created, revisions.modified);
 }
 
-// Without server ids, which change if a target lets a node leave when it stops and join when it starts.
-std::string member_roles(const nemesis::Members& members) {
-  std::set<std::string> roles;
-  for (const nemesis::Member& member : members) roles.insert(member.node + (member.voter ? "" : " (learner)"));
-  return fmt::format("{}", fmt::join(roles, ", "));
-}
-
 }  // namespace
 
 StepOutcome Executor::execute(const script::CompareState& step) {
   nemesis::Nodes asked = nodes(step.nodes);
-  std::erase_if(asked, [healthy = healthy_voters()](const nemesis::Node& node) { return !healthy.contains(node); });
+  std::erase_if(
+      asked, [healthy = membership_.healthy_voters()](const nemesis::Node& node) { return !healthy.contains(node); });
   if (step.is_baseline) {
     saved_ = save_state(asked);
     return passed(counted(saved_->readings.size(), "read") + ", " + counted(saved_->listing.size(), "member list"));
   }
   if (!saved_) return {StepEnd::skipped, "no save-state step has run before"};
-  std::vector<StepKey> fresh = clients_.keys().all();
+  std::vector<StepKey> fresh = run_.clients.keys().all();
   std::erase_if(fresh, [this](const StepKey& key) { return key.first_write <= saved_->writes; });
   std::vector<std::string> keys = sample_keys(fresh, 1);
   keys.insert(keys.begin(), saved_->keys.begin(), saved_->keys.end());
   const std::vector<KeyReading> readings = read_keys(asked, keys);
-  const Promised promised = promised_in(script_.settings, target_);
+  const Promised promised = promised_in(run_.script.settings, run_.target);
   if (promised.registers.empty() && promised.step_registers.empty()) {
     for (const KeyReading& reading : readings) {
       if (std::string why = difference_from_saved(reading); !why.empty()) return {StepEnd::violated, std::move(why)};
     }
   }
-  const Observation members =
-      poll(faults_.with_tcp_backoff(script_.settings.recovery_within), [&] { return observe_saved_members(asked); });
-  if (members.holds == false && accepts_writes() && observe_saved_members(asked).holds == false)
+  const Observation members = run_.poll(run_.faults.with_tcp_backoff(run_.script.settings.recovery_within),
+                                        [&] { return observe_saved_members(asked); });
+  if (members.holds == false && service_.accepts_writes() && observe_saved_members(asked).holds == false)
     return {StepEnd::violated, members.seen};
   if (readings.empty() && members.holds != true)
     return {StepEnd::missed, "nothing was compared: no key was read, and no member list could be compared"};
@@ -72,18 +66,18 @@ StepOutcome Executor::execute(const script::CompareState& step) {
 }
 
 Executor::SavedState Executor::save_state(const nemesis::Nodes& nodes) const {
-  SavedState state{.writes = clients_.keys().writes(), .roster_revision = faults_.roster().revision};
-  std::vector<StepKey> keys = clients_.keys().all();
+  SavedState state{.writes = run_.clients.keys().writes(), .roster_revision = run_.faults.roster().revision};
+  std::vector<StepKey> keys = run_.clients.keys().all();
   std::erase_if(keys, [&](const StepKey& key) { return key.unsettled > 0 || key.last_write > state.writes; });
   state.keys = sample_keys(keys, compared_keys);
   state.readings = read_keys(nodes, state.keys);
   // A bulk step may write meanwhile. Only keys that are first written after the reads must have later revisions.
-  const std::uint64_t before = std::exchange(state.writes, clients_.keys().writes());
+  const std::uint64_t before = std::exchange(state.writes, run_.clients.keys().writes());
   std::erase_if(state.readings,
-                [&](const KeyReading& one) { return clients_.keys().at(*one.completion.key).last_write > before; });
-  state.members = settled_members();
+                [&](const KeyReading& one) { return run_.clients.keys().at(*one.completion.key).last_write > before; });
+  state.members = membership_.settled_members();
   for (const nemesis::Node& node : nodes) {
-    if (!state.members.empty() && members_listed_by(node) == state.members) state.listing.insert(node);
+    if (!state.members.empty() && membership_.members_listed_by(node) == state.members) state.listing.insert(node);
   }
   return state;
 }
@@ -96,9 +90,9 @@ std::vector<KeyReading> Executor::read_keys(const nemesis::Nodes& nodes, const s
     for (const std::string& key : keys) missing.emplace(node, key);
   }
   std::vector<KeyReading> readings;
-  poll(service_bound_ / 3, [&] {
+  run_.poll(run_.service_bound / 3, [&] {
     std::map<Read, std::future<KeyReading>> responses;
-    for (const Read& read : missing) responses[read] = clients_.read(read.first, read.second);
+    for (const Read& read : missing) responses[read] = run_.clients.read(read.first, read.second);
     for (auto& [read, response] : responses) {
       KeyReading reading = response.get();
       const bool is_ok = reading.completion.type == checker::EventType::ok;
@@ -112,7 +106,7 @@ std::vector<KeyReading> Executor::read_keys(const nemesis::Nodes& nodes, const s
 
 // Empty: there is none.
 std::string Executor::difference_from_saved(const KeyReading& reading) const {
-  const StepKey key = clients_.keys().at(*reading.completion.key);
+  const StepKey key = run_.clients.keys().at(*reading.completion.key);
   const std::string& node = reading.completion.node;
   const Revisions& revisions = reading.revisions;
   std::int64_t reached = 0;
@@ -131,29 +125,12 @@ std::string Executor::difference_from_saved(const KeyReading& reading) const {
                      node, revisions.modified, key.name);
 }
 
-// Empty: a change may still land, or the target may remove a failed node or promote a learner by itself.
-std::string Executor::settled_members() const {
-  const nemesis::Roster roster = faults_.roster();
-  if (!target_.members || has_active_fault() || !roster.joining.empty() || !roster.open_requests.empty()) return "";
-  if (!std::ranges::includes(roster.removed, failed_nodes())) return "";
-  if (!roster.learners.empty() && !target_.members->promote) return "";
-  nemesis::Members members;
-  for (const nemesis::Node& node : voters()) members.push_back({node, "", true});
-  for (const nemesis::Node& node : roster.learners) members.push_back({node, "", false});
-  return member_roles(members);
-}
-
-// Empty: the node does not respond, or does not list itself, as in systems in which only the leader knows the members.
-std::string Executor::members_listed_by(const nemesis::Node& node) const {
-  const auto members = environment_.control.members(node, std::chrono::seconds(2));
-  return members && nemesis::find_member(*members, node) != nullptr ? member_roles(*members) : "";
-}
-
 Observation Executor::observe_saved_members(const nemesis::Nodes& nodes) const {
   Observation observed{.lacking = "no list can be compared"};
-  if (faults_.roster().revision != saved_->roster_revision || settled_members() != saved_->members) return observed;
+  if (run_.faults.roster().revision != saved_->roster_revision || membership_.settled_members() != saved_->members)
+    return observed;
   for (const nemesis::Node& node : saved_->listing) {
-    const std::string listed = nodes.contains(node) ? members_listed_by(node) : "";
+    const std::string listed = nodes.contains(node) ? membership_.members_listed_by(node) : "";
     if (listed.empty()) continue;
     observed = {.holds = listed == saved_->members};
     if (observed.holds == true) continue;
