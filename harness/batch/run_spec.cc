@@ -29,9 +29,11 @@ script::Duration restart_time(const script::Step& step, const Target& target, in
   const auto* inject = std::get_if<script::Inject>(&step.action);
   const script::Duration stop = target.stops_within.value_or(script::Duration(0));
   if (inject != nullptr && std::holds_alternative<nemesis::Stop>(inject->fault)) return stop;
+  const auto operation_restarts = []<typename Kind>(const Kind&) {
+    return requires { requires Kind::restarts_nodes; };
+  };
   const bool restarts = inject != nullptr ? std::holds_alternative<nemesis::Upgrade>(inject->fault)
-                                          : std::holds_alternative<script::Rebuild>(step.action) ||
-                                                std::holds_alternative<script::MoveMember>(step.action);
+                                          : std::visit(operation_restarts, step.action);
   return restarts ? 2 * nodes * (stop + target.ready_within) : script::Duration(0);
 }
 

@@ -80,10 +80,9 @@ struct ScriptSurvey {
       traits.insert("promotions during faults");
     traits.insert(change.kind == script::ChangeMember::Kind::remove ? "removed members" : "added members");
   }
-  void add(const script::MoveMember&) { traits.insert("moved members"); }
-  void add(const script::Rebuild& rebuild) {
-    is_disturbed = false;
-    traits.insert(rebuild.from_backup ? "restores" : "forced recoveries");
+  void add(const script::Operation auto& operation) {
+    is_disturbed &= !std::is_same_v<decltype(operation), const script::Rebuild&>;
+    traits.insert(operation.trait());
   }
   void add(const script::CompareState&) { traits.insert("same-state steps"); }
   void add(const script::Await& await) {

@@ -91,13 +91,10 @@ struct ExpectationWords {
   std::string operator()(const script::TransferLeadership& step) const {
     return fmt::format("the leadership transfer from {} to {} {}", node(step.from), node(step.to), wanted(step.expect));
   }
-  std::string operator()(const script::MoveMember& step) const {
-    return fmt::format("{} to keep its role at the address of {}", node(step.node), node(step.to));
-  }
-  std::string operator()(const script::Backup& step) const { return "a backup at " + node(step.at); }
-  std::string operator()(const script::Rebuild& step) const {
-    return fmt::format("the cluster that was {} to serve a state of the history",
-                       step.from_backup ? "restored from the backup" : "recovered from " + node(step.survivor));
+  std::string operator()(const script::Operation auto& step) const {
+    auto operation = step;
+    for (std::string* name : operation.nodes()) *name = node(*name);
+    return operation.expectation();
   }
   std::string operator()(const script::Inject& step) const {
     const std::string_view kind =

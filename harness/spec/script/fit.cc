@@ -22,10 +22,11 @@ void state_needs(const Step& step, const Target& target, const auto& need) {
     need(Capability::send_requests);
   if (std::get_if<Resources>(action)) need(Capability::measure_resources);
   if (std::get_if<TransferLeadership>(action)) need(Ability::transfer);
-  if (std::get_if<MoveMember>(action)) need(Capability::move_member);
-  if (std::get_if<Backup>(action)) need(Capability::restore_backup);
-  if (const auto* rebuild = std::get_if<Rebuild>(action))
-    need(rebuild->from_backup ? Capability::restore_backup : Capability::recover_quorum);
+  std::visit(
+      [&]<typename Kind>(const Kind& one) {
+        if constexpr (Operation<Kind>) need(one.need());
+      },
+      step.action);
   if (awaited<SameMembers>(step)) need(Ability::members);
   if (const auto* change = std::get_if<ChangeMember>(action)) {
     need(Ability::members);

@@ -94,13 +94,8 @@ struct NameCollector {
     use_node(transfer.from);
     use_node(transfer.to);
   }
-  void add(const MoveMember& move) {
-    use_node(move.node);
-    use_node(move.to);
-  }
-  void add(const Backup& backup) { use_node(backup.at); }
-  void add(const Rebuild& rebuild) {
-    if (!rebuild.from_backup) use_node(rebuild.survivor);
+  void add(Operation auto operation) {
+    for (const std::string* name : operation.nodes()) use_node(*name);
   }
   void add(const SwitchLoad&) {}
   void add(const Resources&) {}

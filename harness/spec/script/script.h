@@ -20,6 +20,7 @@
 #include "checker/event.h"
 #include "harness/spec/plan/plan.h"
 #include "harness/spec/script/condition.h"
+#include "harness/spec/script/operations.h"
 #include "nemesis/plan/fault.h"
 
 namespace ordeal::harness::script {
@@ -220,24 +221,6 @@ struct TransferLeadership {
   Expect expect = Expect::done;
   Duration within = std::chrono::seconds(3);  // the request timeout
   bool operator==(const TransferLeadership&) const = default;
-};
-
-// What operators do
-
-// Stops a member, and starts it with its data at the address of a spare.
-struct MoveMember {
-  std::string node, to;
-  bool operator==(const MoveMember&) const = default;
-};
-struct Backup {
-  std::string at;
-  bool operator==(const Backup&) const = default;
-};
-// Replaces the cluster with a new one, from the latest backup or from the data of one survivor. It ends all faults.
-struct Rebuild {
-  bool from_backup = false;
-  std::string survivor{};
-  bool operator==(const Rebuild&) const = default;
 };
 
 // Pauses the background load and waits for its open operations, or resumes it.

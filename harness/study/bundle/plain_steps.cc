@@ -239,16 +239,8 @@ std::string plain_action(const script::ChangeMember& change) {
 std::string plain_action(const script::TransferLeadership& transfer) {
   return fmt::format("Ask {} to transfer the leadership to {}", transfer.from, transfer.to);
 }
-std::string plain_action(const script::MoveMember& move) {
-  return fmt::format("Announce that the member {} has the address of {}, and restart it there", move.node, move.to);
-}
-std::string plain_action(const script::Backup& backup) {
-  return "Take a backup at " + backup.at;
-}
-std::string plain_action(const script::Rebuild& rebuild) {
-  return rebuild.from_backup
-             ? "Stop all nodes, restore the first ones from the latest backup, and read all keys"
-             : fmt::format("Stop all nodes, recover the cluster from {} alone, and read all keys", rebuild.survivor);
+std::string plain_action(const script::Operation auto& operation) {
+  return operation.instruction();
 }
 std::string plain_action(const script::SwitchLoad& load) {
   return load.on ? "Resume the background clients" : "Pause the background clients";
