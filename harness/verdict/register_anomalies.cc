@@ -105,7 +105,7 @@ class RegisterAnomalies {
     });
     std::vector<const FaultSpan*> kills;
     for (const FaultSpan& fault : faults) {
-      if (fault.kind == nemesis::Kill::name || fault.kind == nemesis::PowerFailure::name) kills.push_back(&fault);
+      if (nemesis::effect_of(fault.kind) == nemesis::Effect::down) kills.push_back(&fault);
     }
     for (const RegisterRead& read : accesses_.reads) {
       const OutdatedRead one = examine(read, accesses_.writes[*read.completion.key], kills);

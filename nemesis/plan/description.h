@@ -24,8 +24,8 @@
 //   same        each fault gets what the plan says
 //   plan_only   only the plan has it: it controls how faults are drawn
 //
-// The fault itself has its `name`, a `description` for `ordeal list faults`, the `colour` of its bars in charts, and
-// what it `needs` of the machine.
+// The fault itself has its `name`, a `description` for `ordeal list faults`, the `colour` of its bars in charts, its
+// `effect`, the `area` by which fingerprints group similar faults, and what it `needs` of the machine.
 //
 // If a kind differs from the usual, it has one of these members. The entry may have:
 //
@@ -105,6 +105,16 @@ enum class Mechanism : std::uint8_t {
   clocks,   // control of the nodes' clocks
   packets,  // a queue that can hold up packets
   reads,    // watching their reads in addition to `disks`, which also slows down every read of a socket
+};
+
+// What a fault does to the nodes or links that it targets, while it lasts.
+enum class Effect : std::uint8_t {
+  down,        // their processes have ended
+  restarting,  // their processes end and start again
+  frozen,
+  cut_off,
+  degraded,  // they run and communicate, but slowly or with errors
+  request    // the target is only asked to do something
 };
 
 // Which nodes are excused for making no progress.

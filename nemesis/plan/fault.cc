@@ -42,6 +42,26 @@ std::string_view colour_of(std::string_view kind) {
   return colour;
 }
 
+Effect effect_of(const Fault& fault) {
+  return std::visit([](const auto& one) { return one.effect; }, fault);
+}
+
+Effect effect_of(std::string_view kind) {
+  Effect effect = Effect::request;
+  FaultKinds::for_each([&]<typename Spec>(std::type_identity<Spec>) {
+    if (Spec::Fault::name == kind) effect = Spec::Fault::effect;
+  });
+  return effect;
+}
+
+std::string_view area_of(std::string_view kind) {
+  std::string_view area = kind;
+  FaultKinds::for_each([&]<typename Spec>(std::type_identity<Spec>) {
+    if (Spec::Fault::name == kind) area = Spec::Fault::area;
+  });
+  return area;
+}
+
 std::string kind_of(const Fault& fault) {
   return std::visit([](const auto& one) { return std::string(one.name); }, fault);
 }

@@ -93,6 +93,9 @@ std::string kind_of(const Fault& fault);          // "kill", "partition", "membe
 std::string_view colour_of(std::string_view kind);
 std::string to_string(const Fault& fault);  // "kill leader", "partition majorities-ring", "packets loss leader"
 
+Effect effect_of(const Fault& fault);
+Effect effect_of(std::string_view kind);          // `request` if no fault has this name, as for an operation
+std::string_view area_of(std::string_view kind);  // "nodes", "links", "disks", or else the kind itself
 Hurts hurts(const Fault& fault);
 bool heals_last(const Fault& fault);
 bool strikes_frozen(const Fault& fault);

@@ -22,13 +22,9 @@ namespace {
 
 // Healing such a fault needs no cluster. It must also wait, or the survivor would catch up before the quorum is lost.
 bool causes_absence(const nemesis::Fault& fault) {
-  using namespace nemesis;
-  return std::visit(
-      []<typename Kind>(const Kind&) {
-        return std::is_same_v<Kind, Kill> || std::is_same_v<Kind, Stop> || std::is_same_v<Kind, Pause> ||
-               std::is_same_v<Kind, PowerFailure> || std::is_same_v<Kind, Partition>;
-      },
-      fault);
+  using enum nemesis::Effect;
+  const nemesis::Effect effect = nemesis::effect_of(fault);
+  return effect == down || effect == frozen || effect == cut_off;
 }
 
 }  // namespace

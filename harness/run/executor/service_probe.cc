@@ -22,11 +22,6 @@
 namespace ordeal::harness {
 namespace {
 
-template <typename... Kinds>
-bool is_one_of(const nemesis::Fault& fault) {
-  return (std::holds_alternative<Kinds>(fault) || ...);
-}
-
 // Those of the nodes that each of them lists as a member; none if one does not respond.
 nemesis::Nodes listed_by_all(const nemesis::Nodes& nodes, nemesis::Control& control) {
   nemesis::Nodes listed = nodes;
@@ -50,9 +45,9 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
                                 !script::relies_on_inferred_leader(run_.script, run_.target) &&
                                 (script::awaited<script::Leader>(step) || script::call_in(step));
   const auto heals = [&](const nemesis::Fault& fault) {
-    using namespace nemesis;
-    return is_one_of<Partition>(fault) ? !keeps_partitions
-                                       : !is_one_of<Kill, Stop, Pause, PowerFailure, CorruptFile>(fault);
+    using enum nemesis::Effect;
+    const nemesis::Effect effect = nemesis::effect_of(fault);
+    return effect == cut_off ? !keeps_partitions : effect != down && effect != frozen;
   };
   const auto unsettled = run_.faults.heal_all(heals);
   if (unsettled) return outcome(StepEnd::missed, *unsettled);

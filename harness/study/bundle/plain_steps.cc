@@ -143,8 +143,7 @@ std::string plain_action(const script::Inject& inject) {
                           : std::visit([&](const auto& fault) { return plain_fault(fault, inject); }, inject.fault);
   if (!inject.name.empty()) text += fmt::format(" (fault \"{}\")", inject.name);
   if (!inject.duration) return text;
-  const std::string kind = nemesis::kind_of(inject.fault);
-  const bool is_down = kind == "kill" || kind == "stop" || kind == "power-failure";
+  const bool is_down = nemesis::effect_of(inject.fault) == nemesis::Effect::down;
   return fmt::format("{}. {} after {}", text, is_down ? "Restart" : "End this fault", duration_text(*inject.duration));
 }
 

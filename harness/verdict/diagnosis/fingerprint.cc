@@ -10,6 +10,7 @@
 #include "checker/pipeline/check_kind.h"
 #include "harness/record/events/crash_report.h"
 #include "harness/record/logs/crash_signature.h"
+#include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
 namespace {
@@ -109,18 +110,6 @@ std::string shape_of(const Witness& witness) {
   return written ? stale_read_anomaly : unknown_value_anomaly;
 }
 
-// Kinds of faults with a similar effect count as one: if a bug only needs, say, a node that is gone, chance decides
-// which kind triggers it. Other kinds are returned as they are.
-std::string_view sort_of(std::string_view kind) {
-  constexpr std::pair<std::string_view, std::string_view> sorts[] = {
-      {"partition", "links"}, {"packets", "links"},     {"dns-failure", "links"}, {"kill", "nodes"},
-      {"stop", "nodes"},      {"pause", "nodes"},       {"crash-loop", "nodes"},  {"power-failure", "nodes"},
-      {"starve", "nodes"},    {"upgrade", "nodes"},     {"io-error", "disks"},    {"slow-disk", "disks"},
-      {"disk-full", "disks"}, {"corrupt-file", "disks"}};
-  const auto found = std::ranges::find(sorts, kind, &std::pair<std::string_view, std::string_view>::first);
-  return found == std::end(sorts) ? kind : found->second;
-}
-
 }  // namespace
 
 Violation violation_in(const Finding& finding, const std::string& anomaly) {
@@ -159,14 +148,15 @@ std::string crash_anomaly(const NodeExit& crash) {
   return (message.empty() ? signature : message).substr(0, longest_anomaly);
 }
 
-// Of several faults the one that began last is the likeliest cause.
+// Of several faults the one that began last is the likeliest cause. Chance decides which of several similar kinds
+// triggers a bug, so only their area counts.
 std::string_view fault_class_at(nanoseconds moment, const std::vector<FaultSpan>& faults) {
   const FaultSpan* last = nullptr;
   for (const FaultSpan& span : faults) {
     const bool on = span.injected <= moment && (!span.healed || *span.healed + just_over >= moment);
     if (on && span.effect && (last == nullptr || span.injected >= last->injected)) last = &span;
   }
-  return last == nullptr ? "no-fault" : sort_of(last->kind);
+  return last == nullptr ? "no-fault" : nemesis::area_of(last->kind);
 }
 
 }  // namespace ordeal::harness

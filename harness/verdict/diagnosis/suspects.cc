@@ -11,6 +11,7 @@
 #include "harness/record/results/witness_text.h"
 #include "harness/text/quantities.h"
 #include "harness/verdict/diagnosis/clues.h"
+#include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
 namespace {
@@ -60,7 +61,8 @@ std::string suspect_text(const FaultSpan& fault, const TimeInQuestion& time) {
 }
 
 bool ends_processes(const FaultSpan& fault) {
-  return fault.kind == "kill" || fault.kind == "stop" || fault.kind == "power-failure" || fault.kind == "crash-loop";
+  const nemesis::Effect effect = nemesis::effect_of(fault.kind);
+  return effect == nemesis::Effect::down || effect == nemesis::Effect::restarting;
 }
 
 // All that a power failure took from a file may have been written later.

@@ -11,6 +11,8 @@ struct NamedAction {
   static constexpr std::string_view name = "action";
   static constexpr std::string_view description = "Run one of the target's `actions` in the background, then undo it";
   static constexpr std::string_view colour = "amber";
+  static constexpr Effect effect = Effect::request;
+  static constexpr std::string_view area = name;
 
   Selector selector;
   std::optional<std::string> action = std::nullopt;  // nullopt: a random one

@@ -27,6 +27,8 @@ struct ClockChange {
   static constexpr std::string_view name = "clock";
   static constexpr std::string_view description = "Skew a node's clocks: jump, drift, strobe or freeze";
   static constexpr std::string_view colour = "teal";
+  static constexpr Effect effect = Effect::degraded;
+  static constexpr std::string_view area = name;
   static constexpr Mechanism needs = Mechanism::clocks;
 
   Selector selector;

@@ -21,6 +21,8 @@ struct CorruptFile {
   static constexpr std::string_view name = "corrupt-file";
   static constexpr std::string_view description = "Kill a node and corrupt one of its files, then restart the node";
   static constexpr std::string_view colour = "red";
+  static constexpr Effect effect = Effect::down;
+  static constexpr std::string_view area = "disks";
   static constexpr Mechanism needs = Mechanism::disks;
   static constexpr Hurts hurts = Hurts::afterwards_too;
 

@@ -14,6 +14,8 @@ struct CrashLoop {
   static constexpr std::string_view name = "crash-loop";
   static constexpr std::string_view description = "Kill a node repeatedly, each time shortly after it restarts";
   static constexpr std::string_view colour = "red";
+  static constexpr Effect effect = Effect::restarting;
+  static constexpr std::string_view area = "nodes";
 
   Selector selector;
   int times = 4;

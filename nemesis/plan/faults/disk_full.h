@@ -11,6 +11,8 @@ struct DiskFull {
   static constexpr std::string_view name = "disk-full";
   static constexpr std::string_view description = "Fail every attempt to create or grow a file with ENOSPC";
   static constexpr std::string_view colour = "amber";
+  static constexpr Effect effect = Effect::degraded;
+  static constexpr std::string_view area = "disks";
   static constexpr Mechanism needs = Mechanism::disks;
 
   Selector selector;

@@ -21,6 +21,8 @@ struct DnsFailure {
   static constexpr std::string_view name = "dns-failure";
   static constexpr std::string_view description = "Break name resolution on a node (for targets that use ${host})";
   static constexpr std::string_view colour = "blue";
+  static constexpr Effect effect = Effect::degraded;
+  static constexpr std::string_view area = "links";
 
   Selector selector;
   DnsFailureKind kind = DnsFailureKind::unresolved;

@@ -18,6 +18,8 @@ struct IoError {
   static constexpr std::string_view name = "io-error";
   static constexpr std::string_view description = "Fail a node's writes, syncs, renames or reads with EIO or ENOSPC";
   static constexpr std::string_view colour = "amber";
+  static constexpr Effect effect = Effect::degraded;
+  static constexpr std::string_view area = "disks";
   static constexpr Mechanism needs = Mechanism::disks;
 
   Selector selector;

@@ -11,6 +11,8 @@ struct Kill {
   static constexpr std::string_view name = "kill";
   static constexpr std::string_view description = "Kill all processes of a node with SIGKILL, then restart the node";
   static constexpr std::string_view colour = "red";
+  static constexpr Effect effect = Effect::down;
+  static constexpr std::string_view area = "nodes";
   static constexpr bool strikes_frozen = true;
 
   Selector selector;

@@ -26,6 +26,8 @@ struct Membership {
   static constexpr std::string_view description =
       "Add, remove, replace or promote a member, then restore the membership";
   static constexpr std::string_view colour = "green";
+  static constexpr Effect effect = Effect::request;
+  static constexpr std::string_view area = name;
   static constexpr Hurts hurts = Hurts::nobody;  // its evidence says who votes
   static constexpr bool heals_last = true;       // while other faults last, the target may be unable to undo the change
 

@@ -53,6 +53,8 @@ struct Packets {
   static constexpr std::string_view description =
       "Delay, drop, duplicate, reorder, corrupt or throttle packets, or reset connections";
   static constexpr std::string_view colour = "blue";
+  static constexpr Effect effect = Effect::degraded;
+  static constexpr std::string_view area = "links";
   static constexpr bool strikes_frozen = true;
   static constexpr Mechanism needs = Mechanism::packets;
 

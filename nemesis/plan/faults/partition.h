@@ -32,6 +32,8 @@ struct Partition {
   static constexpr std::string_view name = "partition";
   static constexpr std::string_view description = "Partition the network by dropping all packets on some links";
   static constexpr std::string_view colour = "blue";
+  static constexpr Effect effect = Effect::cut_off;
+  static constexpr std::string_view area = "links";
   static constexpr bool strikes_frozen = true;
 
   PartitionKind kind = PartitionKind::halves;

@@ -14,6 +14,8 @@ struct Pause {
   static constexpr std::string_view description =
       "Pause all processes of a node with SIGSTOP, then resume them with SIGCONT";
   static constexpr std::string_view colour = "purple";
+  static constexpr Effect effect = Effect::frozen;
+  static constexpr std::string_view area = "nodes";
   static constexpr bool strikes_frozen = true;
 
   Selector selector;

@@ -15,6 +15,8 @@ struct PowerFailure {
   static constexpr std::string_view name = "power-failure";
   static constexpr std::string_view description = "Kill a node and discard its unsynced writes, then restart the node";
   static constexpr std::string_view colour = "red";
+  static constexpr Effect effect = Effect::down;
+  static constexpr std::string_view area = "nodes";
   static constexpr bool strikes_frozen = true;
   static constexpr Mechanism needs = Mechanism::disks;
 

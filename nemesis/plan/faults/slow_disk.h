@@ -11,6 +11,8 @@ struct SlowDisk {
   static constexpr std::string_view name = "slow-disk";
   static constexpr std::string_view description = "Delay every disk sync of a node";
   static constexpr std::string_view colour = "amber";
+  static constexpr Effect effect = Effect::degraded;
+  static constexpr std::string_view area = "disks";
   static constexpr Mechanism needs = Mechanism::disks;
 
   Selector selector;

@@ -14,6 +14,8 @@ struct Starve {
   static constexpr std::string_view name = "starve";
   static constexpr std::string_view description = "Starve a node of CPU time by alternating SIGSTOP and SIGCONT";
   static constexpr std::string_view colour = "purple";
+  static constexpr Effect effect = Effect::degraded;
+  static constexpr std::string_view area = "nodes";
 
   Selector selector;
   int share_percent = 5;

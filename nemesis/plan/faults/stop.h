@@ -12,6 +12,8 @@ struct Stop {
   static constexpr std::string_view description =
       "Shut a node down with the target's stop signal (SIGTERM by default), then restart the node";
   static constexpr std::string_view colour = "orange";
+  static constexpr Effect effect = Effect::down;
+  static constexpr std::string_view area = "nodes";
 
   Selector selector;
   bool operator==(const Stop&) const = default;

@@ -15,6 +15,8 @@ struct Transfer {
   static constexpr std::string_view name = "transfer";
   static constexpr std::string_view description = "Request a leadership transfer to another node";
   static constexpr std::string_view colour = "amber";
+  static constexpr Effect effect = Effect::request;
+  static constexpr std::string_view area = name;
   static constexpr Hurts hurts = Hurts::nobody;
 
   bool operator==(const Transfer&) const = default;

@@ -14,6 +14,8 @@ struct Upgrade {
   static constexpr std::string_view description =
       "Do a rolling upgrade to the target's alternate version, then roll back";
   static constexpr std::string_view colour = "green";
+  static constexpr Effect effect = Effect::restarting;
+  static constexpr std::string_view area = "nodes";
   static constexpr Hurts hurts = Hurts::nobody;  // the history records when its nodes have restarted
 
   Selector selector;
