@@ -455,7 +455,7 @@ class FinalCheck {
       case CheckKind::steps: {
         std::string failed;  // the last counts, since it ended the scenario
         for (const ExecutedStep& step : stages_.steps) {
-          if (step.result == StepResult::failed) failed = step.anomaly.empty() ? step.text : step.anomaly;
+          if (step.failure) failed = fmt::format("{} {}", name_of(*step.failure), step.subject);
         }
         const Finding finding = check_steps(stages_);
         return add(finding, violations_in(finding, {{failed}}));

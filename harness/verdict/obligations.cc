@@ -55,7 +55,8 @@ std::vector<Obligation> obligations_of(const Plan& plan, const Target& target, c
   const std::string decided = stages.failed_early ? "the run had already failed" : "";
   if (!stages.ended || stages.interrupted) require(complete, {});
   // A plan has no steps of its own, but undoing its membership faults can fail like one.
-  const auto failed_restore = std::ranges::find(stages.steps, membership_restore_step, &ExecutedStep::text);
+  const auto failed_restore =
+      std::ranges::find(stages.steps, StepFailure::membership_change_fails, &ExecutedStep::failure);
   if (intent.checks_steps || failed_restore != stages.steps.end()) require(steps, {});
   const std::string no_clients = target.test ? "ordeal sends no operations beside test commands" : "";
   if (!target.test || !target.test->history)

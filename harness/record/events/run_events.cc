@@ -1,5 +1,7 @@
 #include "harness/record/events/run_events.h"
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 #include "checker/status/status_check.h"
@@ -23,7 +25,8 @@ template <>
 inline constexpr bool keeps_underscores<CommandKind> = true;
 
 BOOST_DESCRIBE_STRUCT(RunBegan, (), (started, command, build, zero_unix, firewall, missing))
-BOOST_DESCRIBE_STRUCT(ExecutedStep, (), (line, text, result, verdict, detail, expected, outage, lagging, anomaly))
+BOOST_DESCRIBE_STRUCT(ExecutedStep, (),
+                      (line, text, result, verdict, detail, expected, outage, lagging, subject, changes_members))
 BOOST_DESCRIBE_STRUCT(CommandEvent, (), (name, kind, state, number, status, last_lines, monotonic, failed_tests))
 BOOST_DESCRIBE_STRUCT(MemberProgress, (), (node, state, detail, has_other_value))
 BOOST_DESCRIBE_STRUCT(NodeRecovery, (), (node, attempts, last_error, excused, ended, last_failure))
@@ -68,6 +71,24 @@ std::optional<T> fields_of(const Event& event, const std::string& f) {
       .read(fields);
   if constexpr (requires { fields.time; }) fields.time = event.time;
   return fields;
+}
+
+// Versions up to 0.5.0 stored only the YAML of most steps.
+void derive_from_text(ExecutedStep& step) {
+  using enum StepFailure;
+  const auto has_key = [&](std::string_view key) { return step.text.starts_with(key); };
+  step.changes_members = std::ranges::any_of(std::array{"member:", "move:", "restore:", "recover:"}, has_key);
+  if (step.failure || step.verdict < checker::Verdict::unavailable) return;
+  if (step.verdict == checker::Verdict::unavailable) {
+    step.failure = !step.lagging.empty()                               ? lagging_voter
+                   : step.outage.empty() && has_key("await: {clients") ? stuck_client
+                                                                       : no_writes;
+  } else {
+    step.failure = has_key("same-state") ? states_differ
+                   : has_key("await")    ? members_differ
+                   : has_key("assert")   ? false_assertion
+                                         : forbidden_success;
+  }
 }
 
 }  // namespace
@@ -117,7 +138,7 @@ Event recovery_event(const NodeRecovery& recovery) {
 }
 
 Event step_event(const ExecutedStep& step) {
-  return harness_event("step", map_of(step));
+  return harness_event("step", map_of(step, {{"anomaly", std::string(step.failure ? name_of(*step.failure) : "")}}));
 }
 
 Event machine_event(const Strain& strain) {
@@ -201,7 +222,11 @@ std::optional<FrozenNode> frozen_of(const Event& event) {
 }
 
 std::optional<ExecutedStep> step_of(const Event& event) {
-  return fields_of<ExecutedStep>(event, "step");
+  std::optional<ExecutedStep> step = fields_of<ExecutedStep>(event, "step");
+  if (!step) return step;
+  step->failure = step_failure_named(event.value.text_at("anomaly"));
+  if (event.value.find("changes_members") == nullptr) derive_from_text(*step);
+  return step;
 }
 
 std::optional<nemesis::OutsideFile> outside_file_of(const Event& event) {

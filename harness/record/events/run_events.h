@@ -27,6 +27,7 @@
 #include "harness/record/events/machine_strain.h"
 #include "harness/record/events/obligation_events.h"
 #include "harness/record/results/results.h"
+#include "harness/record/results/step_failure.h"
 #include "nemesis/inject/disk/outside_file.h"
 #include "nemesis/inject/injector.h"
 
@@ -61,8 +62,6 @@ struct RunBegan {
   std::vector<std::string> missing{};
 };
 
-inline constexpr const char* membership_restore_step = "member: restore";  // the text of a step that ordeal adds
-
 enum class StepResult : std::uint8_t { passed, failed, skipped };
 
 // A step of a scenario (harness/spec/script/script.h).
@@ -74,13 +73,12 @@ struct ExecutedStep {
   std::string detail;                                  // what was seen
   std::string expected{};                              // of a failed step: "n2 to catch up with n1"; may be empty
   // What the cluster failed to provide after the step had timed out. At most one of these is set.
-  std::string outage{};           // "no probe write succeeded for 15 s, although n1, n3 were running and connected"
-  std::string lagging{};          // a voter that did not catch up
-  std::string anomaly{};          // names the failure in its fingerprint; empty: the text does
-  bool changes_members() const {  // the text is the step's YAML
-    return text.starts_with("member:") || text.starts_with("move:") || text.starts_with("restore:") ||
-           text.starts_with("recover:");
-  }
+  std::string outage{};   // "no probe write succeeded for 15 s, although n1, n3 were running and connected"
+  std::string lagging{};  // a voter that did not catch up
+  std::optional<StepFailure> failure{};  // if the verdict blames the target
+  std::string subject{};                 // of a false assertion: the fields of the status that it compares
+  bool changes_members = false;
+
   bool operator==(const ExecutedStep&) const = default;
 };
 

@@ -1,4 +1,5 @@
 #include "harness/record/results/run_failure.h"
+#include "harness/record/results/step_failure.h"
 
 #include <fmt/format.h>
 
@@ -11,14 +12,14 @@ FailureKind kind_of_failure(const RunFailure& failure) {
   using enum checker::CheckKind;
   const checker::CheckKind check = checker::check_kind(failure.check);
   if (check == exits) return FailureKind::crash;
+  const std::optional<StepFailure> step = check == steps ? step_failure_named(failure.anomaly) : std::nullopt;
   // An operation that fails is a bug of its own, which a known outage must not hide.
-  if (check == steps && failure.anomaly.ends_with("-fails")) return FailureKind::other;
+  if (step && is_refused_request(*step)) return FailureKind::other;
   if (is_outage(check, failure.verdict)) return FailureKind::outage;
   if (check == log_alarms || check == sanitizers) return FailureKind::alarm;
-  // The anomaly of a step consists of the words of its YAML.
-  if (check == steps && failure.anomaly.starts_with("same-state")) return FailureKind::states_differ;
-  if (check == steps && failure.anomaly.starts_with("await-same-members")) return FailureKind::members_differ;
-  const bool is_rebuild = check == steps && failure.anomaly.ends_with("-changes-state");
+  if (step == StepFailure::states_differ) return FailureKind::states_differ;
+  if (step == StepFailure::members_differ) return FailureKind::members_differ;
+  const bool is_rebuild = step == StepFailure::restore_changes_state || step == StepFailure::recover_changes_state;
   const bool is_about_data = is_rebuild || check == operations || check == status || check == raft ||
                              check == read_back || check == final_write;
   return is_about_data ? FailureKind::inconsistency : FailureKind::other;
@@ -58,6 +59,10 @@ void complete_stored(RunFailure& failure) {
   failure.kind = failure.symptom.starts_with(crash_prefix) ? FailureKind::crash
                  : failure.symptom == outage_symptom       ? FailureKind::outage
                                                            : kind_of_failure(failure);
+  // Versions up to 0.5.0 named a step by the words of its YAML.
+  if (failure.is_failed_step() && failure.anomaly.starts_with("same-state")) failure.kind = FailureKind::states_differ;
+  if (failure.is_failed_step() && failure.anomaly.starts_with("await-same-members"))
+    failure.kind = FailureKind::members_differ;
   if (failure.symptom.empty()) failure.symptom = symptom_of_failure(failure);
 }
 

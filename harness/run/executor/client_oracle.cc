@@ -68,15 +68,15 @@ StepOutcome Service::diagnose_clients(Duration bound) const {
       return client.failures >= failures_of_stuck_client &&
              (serving.contains(client.node) ? run_.now() - serving_since.at(client.node) > bound : is_overdue);
     });
-    const auto unavailable = [&](const std::string& what) {
-      return StepOutcome{StepEnd::unavailable,
-                         fmt::format("{} for {}, although new clients could write at {}", what,
-                                     duration_text(run_.now() - began), fmt::join(serving, ", "))};
+    const auto unavailable = [&](StepFailure failure, const std::string& what) {
+      return blamed(failure, fmt::format("{} for {}, although new clients could write at {}", what,
+                                         duration_text(run_.now() - began), fmt::join(serving, ", ")));
     };
     if (stuck != progress.waiting.end())
-      return unavailable(fmt::format("the requests of a client at {} failed ({})", stuck->node, stuck->error));
+      return unavailable(StepFailure::stuck_client,
+                         fmt::format("the requests of a client at {} failed ({})", stuck->node, stuck->error));
     if (is_overdue && progress.waiting.empty() && progress.streams_behind > 0)
-      return unavailable("a watch did not receive an acknowledged change");
+      return unavailable(StepFailure::stalled_watch, "a watch did not receive an acknowledged change");
   }
   return {StepEnd::missed, "a client was not served, but it sent too few requests, or new clients failed as well"};
 }

@@ -49,8 +49,10 @@ StepOutcome Executor::execute(const script::Rebuild& step) {
                             membership_.undecided().contains(survivor)))
     return {StepEnd::missed, survivor + " is not known to be a voter with intact files"};
   StepOutcome outcome = rebuild(survivor);
-  outcome.anomaly = fmt::format("{}-{}", step.from_backup ? "restore" : "recover",
-                                outcome.anomaly.empty() ? "fails" : outcome.anomaly);
+  using enum StepFailure;
+  if (outcome.end == StepEnd::unavailable) outcome.failure = step.from_backup ? restore_fails : recover_fails;
+  if (!step.from_backup && outcome.end == StepEnd::violated)
+    outcome.failure = outcome.failure == restore_changes_state ? recover_changes_state : recover_leaves_other_members;
   return outcome;
 }
 
@@ -111,7 +113,8 @@ StepOutcome Executor::check_rebuilt(const WriteLog::Source& source, const nemesi
     return {StepEnd::unavailable, read.seen};
   const std::optional<std::string> contradiction = run_.clients.writes().contradiction(values, source);
   for (const auto& [key, value] : values) run_.clients.record_write(leader, key, value);
-  if (contradiction) return {.end = StepEnd::violated, .detail = *contradiction, .anomaly = "changes-state"};
+  if (contradiction)
+    return {.end = StepEnd::violated, .detail = *contradiction, .failure = StepFailure::restore_changes_state};
   read_keys(run_.all_nodes(), sample_keys(keys, 32));  // the checker then sees a node with another state
 
   const std::string declared = membership_.settled_members();
@@ -125,7 +128,7 @@ StepOutcome Executor::check_rebuilt(const WriteLog::Source& source, const nemesi
   if (members.holds != true)
     return {.end = StepEnd::violated,
             .detail = "the members are wrong: " + members.seen,
-            .anomaly = "leaves-other-members"};
+            .failure = StepFailure::restore_leaves_other_members};
   const auto kept = std::ranges::count_if(values, [](const auto& one) { return !one.second.is_nil(); });
   // Without a lower bound, a cluster that has lost everything would pass.
   if (kept == 0 && source.from == Duration::min())
@@ -211,12 +214,12 @@ StepOutcome Executor::execute(const script::MoveMember& step) {
   if (arrived.holds != true)
     return {.end = run_.has_active_fault() ? StepEnd::missed : StepEnd::unavailable,
             .detail = fmt::format("{} after the move, the leader listed {}", duration_text(within), seen),
-            .anomaly = "move-fails"};
+            .failure = StepFailure::move_fails};
   membership_.set_voters(membership_.voters());
   if (nemesis::find_member(members, to)->voter != moved.voter && run_.target.members->promote)
     return {.end = StepEnd::violated,
             .detail = "the learner became a voter without a promotion: " + seen,
-            .anomaly = "move-promotes-learner"};
+            .failure = StepFailure::move_promotes_learner};
   return passed(seen);
 }
 

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cassert>
 #include <set>
 #include <utility>
 #include <vector>
@@ -59,18 +60,30 @@ StepOutcome passed(std::string detail) {
   return {StepEnd::passed, std::move(detail)};
 }
 
+StepOutcome blamed(StepFailure failure, std::string detail) {
+  const bool is_invariant = failure >= StepFailure::false_assertion && !is_refused_request(failure);
+  return {
+      .end = is_invariant ? StepEnd::violated : StepEnd::unavailable, .detail = std::move(detail), .failure = failure};
+}
+
 ExecutedStep as_recorded(const script::Step& step, const StepOutcome& outcome, std::string expected) {
   ExecutedStep played{.line = step.line, .text = step.text, .detail = outcome.detail};
+  played.changes_members = std::holds_alternative<script::ChangeMember>(step.action) ||
+                           std::holds_alternative<script::MoveMember>(step.action) ||
+                           std::holds_alternative<script::Rebuild>(step.action);
   if (outcome.end == StepEnd::skipped) played.result = StepResult::skipped;
   if (!outcome.failed()) return played;
   played.result = StepResult::failed;
   played.expected = std::move(expected);
   played.outage = outcome.outage;
   played.lagging = outcome.lagging;
-  played.anomaly = outcome.anomaly;
   played.verdict = outcome.end == StepEnd::violated      ? Verdict::invalid
                    : outcome.end == StepEnd::unavailable ? Verdict::unavailable
                                                          : Verdict::not_exercised;
+  if (played.verdict == Verdict::not_exercised) return played;
+  assert(outcome.failure);
+  played.failure = outcome.failure;
+  played.subject = outcome.subject;
   return played;
 }
 
@@ -88,7 +101,7 @@ StepOutcome outcome_of_response(const script::Expectation& expectation, const Ev
     const std::string detail = unexpected_response(completion);
     if (expectation.kind == script::Expectation::Kind::needs) return {StepEnd::missed, detail};
     if (expectation.kind == script::Expectation::Kind::assert_ && completion.type == EventType::ok) {
-      return {StepEnd::violated, detail};
+      return blamed(StepFailure::forbidden_success, detail);
     }
     return {retried ? StepEnd::timed_out : StepEnd::unexpected, detail};
   }
@@ -105,7 +118,9 @@ StepOutcome outcome_of_assertion(const Observation& observed, const script::Asse
   if (!observed.lacking.empty()) return {StepEnd::skipped, observed.lacking};
   if (!observed.holds) return {StepEnd::unexpected, observed.silent};
   if (assertion.is_assumption) return {StepEnd::unexpected, observed.seen};
-  return {StepEnd::violated, observed.seen};
+  StepOutcome outcome = blamed(StepFailure::false_assertion, observed.seen);
+  outcome.subject = fmt::to_string(fmt::join(mentioned_in(assertion.conditions).fields, " "));
+  return outcome;
 }
 
 StepOutcome outcome_of_wait(const Observation& observed, const script::Await& await, std::chrono::nanoseconds within) {

@@ -40,15 +40,17 @@ enum class StepEnd : std::uint8_t {
 struct StepOutcome {
   StepEnd end = StepEnd::passed;
   std::string detail{};  // what was seen, or why the step was skipped; for a failure, it completes "expected ..., but"
-  std::string outage{};  // this and the next two are as in ExecutedStep
+  std::string outage{};  // this and the rest are as in ExecutedStep
   nemesis::Node lagging{};
-  std::string anomaly{};
+  std::optional<StepFailure> failure{};
+  std::string subject{};
 
   bool failed() const { return end != StepEnd::passed && end != StepEnd::skipped && end != StepEnd::finished; }
   bool ends_script() const { return failed() && end != StepEnd::unexpected; }
 };
 
 StepOutcome passed(std::string detail);
+StepOutcome blamed(StepFailure failure, std::string detail);  // violated or unavailable
 
 // The step as the history records it, with the verdict that its outcome supports.
 ExecutedStep as_recorded(const script::Step& step, const StepOutcome& outcome, std::string expected = "");

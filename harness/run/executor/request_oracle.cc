@@ -19,11 +19,12 @@ namespace {
 constexpr std::string_view refusal_advice =
     "If the system documents this refusal, add it to the request's `refusals` in the target file";
 
-std::string_view request_word(const script::Action& request) {
-  constexpr std::array changes{"addition", "promotion", "removal"};
+StepFailure failure_of(const script::Action& request) {
+  using enum StepFailure;
+  constexpr std::array changes{addition_fails, promotion_fails, removal_fails};
   const auto* change = std::get_if<script::ChangeMember>(&request);
   if (change != nullptr) return changes.at(static_cast<std::size_t>(change->kind));
-  return std::holds_alternative<script::MoveMember>(request) ? "move" : "transfer";
+  return std::holds_alternative<script::MoveMember>(request) ? move_fails : transfer_fails;
 }
 
 }  // namespace
@@ -77,10 +78,8 @@ StepOutcome Executor::require_request(const script::Step& step, const std::strin
     return excused("when it was repeated in a cluster that accepted writes: " + again.detail);
   if (const std::string why = why_excused(); !why.empty()) return excused(why);
   if (!service_.accepts_writes()) return excused("the cluster has stopped accepting writes meanwhile");
-  return {.end = StepEnd::unavailable,
-          .detail = fmt::format("{}; the request was legal, and the cluster accepted writes. {}", again.detail,
-                                refusal_advice),
-          .anomaly = fmt::format("{}-fails", request_word(step.action))};
+  return blamed(failure_of(step.action), fmt::format("{}; the request was legal, and the cluster accepted writes. {}",
+                                                     again.detail, refusal_advice));
 }
 
 // A membership fault is undone after all other faults have healed, with retries for the whole bound.
@@ -88,12 +87,12 @@ void Executor::require_restored_membership() const {
   const std::string refusal = run_.faults.roster().refusal;
   if (refusal.empty() || !membership_.impaired_nodes().empty() || run_.must_end() || !service_.accepts_writes()) return;
   run_.environment.recorder.record(step_event(
-      {.text = membership_restore_step,
+      {.text = "member: restore",
        .result = StepResult::failed,
        .verdict = checker::Verdict::unavailable,
        .detail = fmt::format("a cluster that accepted writes kept refusing to undo a membership fault: {}. {}", refusal,
                              refusal_advice),
-       .anomaly = "membership-change-fails"}));
+       .failure = StepFailure::membership_change_fails}));
 }
 
 }  // namespace ordeal::harness

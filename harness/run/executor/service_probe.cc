@@ -37,6 +37,7 @@ nemesis::Nodes listed_by_all(const nemesis::Nodes& nodes, nemesis::Control& cont
 }  // namespace
 
 StepOutcome Executor::probe_service(const script::Step& step, const std::string& missed) {
+  const auto blame = [&](StepFailure failure, const std::string& why) { return blamed(failure, missed + "; " + why); };
   const auto outcome = [&](StepEnd end, const std::string& why) { return StepOutcome{end, missed + "; " + why}; };
   // No bound is declared for a slow or erratic node. Raft also guarantees no progress under every partial partition, so
   // a partition stays only where the script meant the cluster to serve under it. Around a wrongly inferred
@@ -80,7 +81,7 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
     if (still.empty()) return outcome(StepEnd::missed, no_majority);
     const std::string although =
         fmt::format("although {} {} running and connected", fmt::join(still, ", "), still.size() == 1 ? "was" : "were");
-    StepOutcome stalled = outcome(StepEnd::unavailable, fmt::format("no write succeeded within another {}, {} ({})",
+    StepOutcome stalled = blame(StepFailure::no_writes, fmt::format("no write succeeded within another {}, {} ({})",
                                                                     bound, although, write.seen));
     stalled.outage = fmt::format("no probe write succeeded for {}, {}", bound, although);
     return stalled;
@@ -93,9 +94,9 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
   for (const MemberProgress& member : service_.await_indexes(healthy, timeout)) {
     all_caught_up &= member.state == MemberProgress::State::converged;
     if (member.state != MemberProgress::State::behind) continue;
-    StepOutcome behind = outcome(
-        StepEnd::unavailable, fmt::format("{}, a running and connected voter, did not catch up within another {}: {}",
-                                          member.node, bound, member.detail));
+    StepOutcome behind = blame(StepFailure::lagging_voter,
+                               fmt::format("{}, a running and connected voter, did not catch up within another {}: {}",
+                                           member.node, bound, member.detail));
     behind.lagging = member.node;
     return behind;
   }
@@ -115,7 +116,7 @@ StepOutcome Executor::probe_service(const script::Step& step, const std::string&
       return observe(script::SameMembers{{among.begin(), among.end()}});
     });
     if (agreed.holds == false)
-      return outcome(StepEnd::violated, "voters that have committed the same log disagree: " + agreed.seen);
+      return blame(StepFailure::members_differ, "voters that have committed the same log disagree: " + agreed.seen);
   }
   const bool is_request = std::holds_alternative<script::ChangeMember>(step.action) ||
                           std::holds_alternative<script::TransferLeadership>(step.action) ||

@@ -51,13 +51,14 @@ StepOutcome Executor::execute(const script::CompareState& step) {
   const Promised promised = promised_in(run_.script.settings, run_.target);
   if (promised.registers.empty() && promised.step_registers.empty()) {
     for (const KeyReading& reading : readings) {
-      if (std::string why = difference_from_saved(reading); !why.empty()) return {StepEnd::violated, std::move(why)};
+      if (std::string why = difference_from_saved(reading); !why.empty())
+        return blamed(StepFailure::states_differ, why);
     }
   }
   const Observation members = run_.poll(run_.faults.with_tcp_backoff(run_.script.settings.recovery_within),
                                         [&] { return observe_saved_members(asked); });
   if (members.holds == false && service_.accepts_writes() && observe_saved_members(asked).holds == false)
-    return {StepEnd::violated, members.seen};
+    return blamed(StepFailure::states_differ, members.seen);
   if (readings.empty() && members.holds != true)
     return {StepEnd::missed, "nothing was compared: no key was read, and no member list could be compared"};
   return passed(fmt::format("{} of {} succeeded; the members {}", readings.size(),
