@@ -61,6 +61,24 @@ HttpResponse answer(const ReadCall& call, const std::optional<kv::Value>& value)
   return {.body = json::serialize(body)};
 }
 
+HttpResponse answer(const LocalReadsCall& call,
+                    const std::function<std::optional<kv::Value>(const std::string&)>& read) {
+  constexpr std::size_t most_bytes = 16 << 20;
+  json::object found;
+  std::size_t bytes = 0;
+  for (const std::string& key : call.keys) {
+    const std::optional<kv::Value> value = read(key);
+    if (!value) continue;
+    bytes += value->value.size();
+    if (bytes > most_bytes) return refuse(413, "too_large", "the values exceed 16 MiB; ask for fewer keys");
+    found[key] = {{"value", value->value},
+                  {"created", value->created},
+                  {"modified", value->modified},
+                  {"version", value->version}};
+  }
+  return {.body = json::serialize(json::object{{"keys", std::move(found)}})};
+}
+
 HttpResponse answer(const kv::Result& result) {
   switch (result.code) {
     case kv::Code::done:

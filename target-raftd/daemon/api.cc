@@ -173,6 +173,18 @@ Call parse_member(const HttpRequest& request, std::string_view rest) {
   return ChangeCall{raft::Promote{.server = *id}};
 }
 
+Call parse_local_reads(const HttpRequest& request) {
+  constexpr std::string_view example = R"({"keys":["a","b"]})";
+  require_method(request, "POST");
+  const json::object body = parse_object(request.body, {"keys"}, example);
+  const json::array* keys = body.contains("keys") ? body.at("keys").if_array() : nullptr;
+  if (keys == nullptr || !std::ranges::all_of(*keys, &json::value::is_string))
+    refuse_body("\"keys\" must be a list of strings", example);
+  LocalReadsCall call;
+  for (const json::value& key : *keys) call.keys.emplace(key.get_string());
+  return call;
+}
+
 Call parse_transfer(const HttpRequest& request) {
   constexpr std::string_view example = R"({"id":2})";
   require_method(request, "POST");
@@ -198,6 +210,9 @@ Call parse(const HttpRequest& request) {
   } else if (path == "/watch") {
     require_method(request, "GET");
     return parse_watch(query);
+  } else if (path == "/local-reads") {
+    require_no_query(query);
+    return parse_local_reads(request);
   } else if (path == "/txn") {
     require_method(request, "POST");
     require_no_query(query);
@@ -209,9 +224,10 @@ Call parse(const HttpRequest& request) {
   } else if (path == "/leader") {
     return parse_transfer(request);
   }
-  return refuse(404, "unknown_path",
-                "unknown path; use /kv/KEY, /kv/KEY/cas, /kv/KEY/add, /txn, /watch, /status, /metrics, /members, "
-                "/members/ID, /members/ID/promote or /leader");
+  return refuse(
+      404, "unknown_path",
+      "unknown path; use /kv/KEY, /kv/KEY/cas, /kv/KEY/add, /local-reads, /txn, /watch, /status, /metrics, /members, "
+      "/members/ID, /members/ID/promote or /leader");
 }
 
 }  // namespace
@@ -239,6 +255,7 @@ std::string_view route_of(const Call& call) {
   static_assert(std::size(writes) == std::variant_size_v<kv::Action>);
   if (const auto* read = std::get_if<ReadCall>(&call)) return reads[static_cast<std::size_t>(read->level)];
   if (const auto* write = std::get_if<WriteCall>(&call)) return writes[write->command.action.index()];
+  if (std::holds_alternative<LocalReadsCall>(call)) return "read_local";
   if (std::holds_alternative<WatchCall>(call)) return "watch";
   if (std::holds_alternative<ChangeCall>(call)) return "members";
   if (std::holds_alternative<TransferCall>(call)) return "leader";

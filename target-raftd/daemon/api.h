@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -53,6 +54,9 @@ struct ReadCall {
   std::string key;
   ReadLevel level = ReadLevel::linearizable;
 };
+struct LocalReadsCall {
+  std::set<std::string> keys;
+};
 struct WatchCall {
   std::optional<std::uint64_t> from;  // tell all changes after this revision; nullopt: after the newest one
 };
@@ -69,8 +73,8 @@ struct StatusCall {};
 struct MetricsCall {};
 
 // An HttpResponse means that the request is refused with this answer.
-using Call =
-    std::variant<ReadCall, WatchCall, WriteCall, ChangeCall, TransferCall, StatusCall, MetricsCall, HttpResponse>;
+using Call = std::variant<ReadCall, LocalReadsCall, WatchCall, WriteCall, ChangeCall, TransferCall, StatusCall,
+                          MetricsCall, HttpResponse>;
 Call parse_call(const HttpRequest& request);
 
 // The requests that operators need even if clients occupy all connections: /status, /metrics, /members and /leader.
@@ -94,6 +98,9 @@ enum class Failure : std::uint8_t {
 };
 
 HttpResponse answer(const ReadCall& call, const std::optional<kv::Value>& value);
+// Calls `read` for each key, until the values are too large for one answer.
+HttpResponse answer(const LocalReadsCall& call,
+                    const std::function<std::optional<kv::Value>(const std::string&)>& read);
 HttpResponse answer(const kv::Result& result);
 HttpResponse answer_compacted(std::uint64_t compacted);  // for a watch that begins before that revision
 HttpResponse answer(Failure failure);

@@ -201,6 +201,19 @@ TEST(Api, AnswersCarryWhatTheClientAskedFor) {
   EXPECT_EQ(answer_transfer(2, 2, 5), (HttpResponse{200, R"({"leader":2,"term":5})"}));
 }
 
+TEST(Api, LocalReadsReturnTheKeysThatExistUpToALimit) {
+  const Call call = parse_call({"POST", "/local-reads", {}, {}, R"({"keys":["k","absent","k"]})"});
+  const auto holding = [](std::string value) {
+    return [value](const std::string& key) {
+      return key == "k" ? std::optional(kv::Value{value, 5, 7, 2}) : std::nullopt;
+    };
+  };
+  EXPECT_EQ(answer(std::get<LocalReadsCall>(call), holding("v")).body,
+            R"({"keys":{"k":{"value":"v","created":5,"modified":7,"version":2}}})");
+  EXPECT_EQ(answer(std::get<LocalReadsCall>(call), holding(std::string(17 << 20, 'v'))).status, 413U);
+  EXPECT_EQ(route_of(parse_call({"POST", "/local-reads", {}, {}, R"({"keys":[1]})"})), "other");
+}
+
 TEST(Api, EveryErrorSaysWhetherTheRequestCertainlyDidNotHappen) {
   const std::vector<std::pair<HttpResponse, std::string>> cases = {
       {answer(ReadCall{"k"}, {}), "404 not_found definite"},

@@ -62,6 +62,8 @@ void handle(Node& node, RequestMetrics& metrics, const ClientConnections& connec
       const auto* failure = std::get_if<Failure>(&result);
       respond(failure != nullptr ? answer(*failure) : answer(read, std::get<Value>(result)));
     });
+  } else if (const auto* reads = std::get_if<LocalReadsCall>(&call)) {
+    respond(answer(*reads, [&](const std::string& key) { return node.read_local(key); }));
   } else if (const auto* watch = std::get_if<WatchCall>(&call)) {
     respond(node.watch(watch->from));
   } else if (const auto* change = std::get_if<ChangeCall>(&call)) {
