@@ -114,6 +114,7 @@ ordeal_library(checker
     causal_reverse/causal_reverse_check.cc
     monotonic/monotonic_check.cc
     lease/lease_check.cc
+    audit/audit_check.cc audit/events.cc audit/rebuilt_state.cc audit/write_log.cc
     unique/unique_check.cc
     groups/group_status.cc
     groups/topology.cc
@@ -202,7 +203,7 @@ ordeal_library(checker_formats
 
 # From a history to its verdict.
 ordeal_library(checker_pipeline PART_OF checker_formats
-  SOURCES pipeline/assumptions.cc pipeline/check.cc pipeline/check_file.cc pipeline/online_checks.cc pipeline/other_keys.cc
+  SOURCES pipeline/assumptions.cc pipeline/check.cc pipeline/check_file.cc pipeline/eras.cc pipeline/online_checks.cc pipeline/other_keys.cc
   LINK checker_formats)
 
 # Histories drawn from a seed, for benchmarks and tests.
@@ -258,13 +259,14 @@ ordeal_test(checker_properties_test
     causal_reverse/causal_reverse_check_test.cc
     monotonic/monotonic_check_test.cc
     lease/lease_check_test.cc
+    audit/audit_check_test.cc audit/write_log_test.cc
     watch/watch_check_test.cc
     watch/every_history_test.cc
     status/optional_invariants_test.cc status/status_check_test.cc
     availability/availability_check_test.cc availability/cluster_health_test.cc availability/elections_test.cc
     availability/lasting_majority_test.cc availability/steady_leader_check_test.cc
     coverage/coverage_test.cc
-  LINK checker_testing)
+  LINK checker_testing checker_pipeline)
 
 ordeal_test(checker_transactions_test PART_OF checker_test
   SOURCES transactions/consistency_test.cc transactions/judge_transactions_test.cc transactions/every_order_test.cc

@@ -79,11 +79,38 @@ class Store(Operations):
                                          ("backup-has-hole", FAILED, "the lost writes are not a suffix: key a"),
                                          ("restore-does-nothing", INCONCLUSIVE, "no key has a value")])
 
+    def test_a_restore_adds_no_operation_to_the_history_and_is_shown_among_the_faults(self):
+        self.try_traits(self.restore(), [(None, VALID, '"restore"')])
+        history = self.root / "store/latest/history.jsonl"
+        events = map(json.loads, history.read_text().splitlines())
+        writes = [one["value"] for one in events if one["f"] == "write" and one["type"] == "invoke"]
+        self.assertEqual(writes, [1, 2, 3, 4, 5])
+        self.expect(VALID, "check", str(history))
+
+    def test_a_restore_that_fails_is_the_only_failure(self):
+        self.try_traits(self.restore(), [("restore-is-refused", FAILED, "steps/restore-fails/"),
+                                         ("restore-needs-empty-store", VALID, "3 of 3 keys have a value")])
+        self.build("restore-is-refused")
+        self.simulate(FAILED, self.restore())
+        self.assertEqual(len(json.loads((self.root / "store/latest/results.json").read_text())["failures"]), 1)
+
+    def test_a_backup_may_hold_a_dangling_link(self):
+        save = ["sh", "-c", 'mkdir "$1" && cp "$0/state" "$1" && ln -s nowhere "$1/lock"', "${data}", "${backup}"]
+        restore = ["sh", "-c", 'test -L "$1/lock" && cp "$1/state" "$0"', "${data}", "${backup}"]
+        self.describe(backup={"save": [{"command": save}], "restore": {"before-start": [{"command": restore}]}})
+        self.try_traits(self.steps(write("a", 1), {"backup": "n1"}, {"restore": "latest"}), [(None, VALID, "")])
+
+    def test_a_restart_changes_no_key(self):
+        test = self.steps(write("a", 1), write("a", 2), {"save-state": "n1"}, {"kill": "n1"}, {"start": "n1"},
+                          {"await": {"leader": "M"}}, {"same-state": "n1"}, write("a", 3))
+        self.try_traits(test, [(None, VALID, "the members were compared"),
+                               ("restart-reverts", FAILED, "audit/missing-write/")])
+
     def test_a_survivor_keeps_its_data_forgets_the_other_members_and_accepts_new_ones(self):
         test = self.steps(write("a", 1), write("b", 2), {"recover": "n1"}, {"member": {"add": "n2", "at": "n1"}},
                           {"member": {"promote": "n2", "at": "n1"}}, write("a", 3, at="n2"))
-        self.try_traits(test, [(None, VALID, "the members are n1"), ("recovery-forgets", FAILED, "lost write: key a"),
-                               ("recovery-keeps-members", FAILED, "steps/recover-leaves-other-members/"),
+        self.try_traits(test, [(None, VALID, "the nodes are n1"), ("recovery-forgets", FAILED, "lost write: key a"),
+                               ("recovery-keeps-members", FAILED, "audit/recover-leaves-other-members/"),
                                ("recovery-panics", FAILED, "panic: cannot recover")])
 
     def test_a_learner_that_moves_stays_a_learner(self):
@@ -98,12 +125,13 @@ class Store(Operations):
                                ("never-expires", FAILED, "a lease with a TTL of 1 s did not expire"),
                                ("renews-ended", FAILED, "a lease was renewed after it had")])
 
-    def test_a_replica_that_lacks_one_key_of_a_transaction_has_not_converged(self):
+    def test_a_replica_that_lacks_one_key_of_a_transaction_fails_its_audit(self):
         shutil.copy(STORE.with_name("operated_adapter.py"), self.root)
         shutil.copy(STORE.parents[2] / "configs/targets/adapters/ordeal_adapter.py", self.root)
         self.describe(client="adapter", adapter=[sys.executable, "${here}/operated_adapter.py"], http=None)
         test = self.plan(3, workload={"name": "txn"})
-        self.try_traits(test, [(None, VALID, "local reads of"), ("replica-lacks-key", FAILED, "convergence/")])
+        self.try_traits(test, [(None, VALID, "local reads of"),
+                               ("replica-lacks-key", FAILED, "audit/replicas-differ/")])
 
     def test_targets_check_tries_each_operation(self):
         self.build("recovery-keeps-members")
@@ -152,6 +180,13 @@ class Raftd(Operations):
                            members=None, transfer=None, **{"steps-down-within": None})
                 self.expect(code, "scenario", "operations", "--deterministic", "--seed=1", "--test-count=4")
 
+    def test_the_search_stops_nodes_without_an_upgrade(self):
+        for seconds, code in [(0, VALID), (9, FAILED)]:
+            with self.subTest(seconds=seconds):
+                self.raftd(command=self.slow_raftd(seconds), upgrade=None, members=None, transfer=None,
+                           **{"steps-down-within": None, "stops-within": "3s"})
+                self.expect(code, "scenario", "operations", "--deterministic", "--seed=1")
+
     def test_a_leader_that_is_cut_off_steps_down(self):
         test = self.steps(write("a", 1, at="L"), {"cut": {"between": "L", "and": ["F", "G"], "duration": "3s"}})
         for arguments, code, says in [(["--no-pre-vote"], VALID, "no leader claimed to lead for more than"),
@@ -176,7 +211,7 @@ class Raftd(Operations):
                     self.simulate(code, test, says)
 
     def test_convergence_compares_the_keys_that_transactions_wrote(self):
-        self.raftd(status=None)  # with a state hash, no local read is needed
+        self.raftd()
         for name in "txn", "list-append", "bank", "long-fork", "causal-reverse", "monotonic":
             with self.subTest(workload=name):
                 self.simulate(VALID, self.plan(4, workload={"name": name}))

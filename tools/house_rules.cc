@@ -65,35 +65,12 @@ const std::vector<Folder> folders = {
 
 // Layers: a directory may include only those before it, so that there are no cycles. "." stands for the files that are
 // in no subdirectory.
-const std::vector<std::string> checker_layers = {".",
-                                                 "models",
-                                                 "streaming",
-                                                 "linearizability",
-                                                 "transactions",
-                                                 "sessions",
-                                                 "set",
-                                                 "counter",
-                                                 "bank",
-                                                 "causal_reverse",
-                                                 "monotonic",
-                                                 "unique",
-                                                 "queue",
-                                                 "log",
-                                                 "lock",
-                                                 "watch",
-                                                 "etcd",
-                                                 "raft",
-                                                 "status",
-                                                 "lease",
-                                                 "groups",
-                                                 "availability",
-                                                 "coverage",
-                                                 "statistics",
-                                                 "formats",
-                                                 "pipeline",
-                                                 "testing",
-                                                 "fuzz",
-                                                 "bench"};
+const std::vector<std::string> checker_layers = {
+    ".",          "models",  "streaming", "linearizability", "transactions", "sessions",
+    "set",        "counter", "bank",      "causal_reverse",  "monotonic",    "unique",
+    "queue",      "log",     "lock",      "watch",           "etcd",         "raft",
+    "status",     "lease",   "audit",     "groups",          "availability", "coverage",
+    "statistics", "formats", "pipeline",  "testing",         "fuzz",         "bench"};
 const std::vector<std::string> linearizability_layers = {"problem",  "appends", "revisions", "zones",
                                                          "frontier", "search",  "witness",   "."};
 

@@ -8,6 +8,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "checker/audit/events.h"
 #include "checker/etcd/check_report.h"
 #include "checker/formats/derived/derived_stream.h"
 #include "checker/formats/derived/event_order.h"
@@ -15,6 +16,7 @@
 #include "checker/formats/derived/keyed_values.h"
 #include "checker/formats/history_stream.h"
 #include "checker/history.h"
+#include "checker/pipeline/eras.h"
 #include "checker/pipeline/exercised.h"
 
 namespace ordeal::checker {
@@ -36,7 +38,15 @@ CheckResult check_as(const Judge& judge, const Assumptions& assumed, HistoryStre
       return check;
     };
   }
-  CheckResult result = Check(std::move(spec)).conclude(history, assumed.options);
+  const Check check(std::move(spec));
+  CheckResult result = check.conclude(history, assumed.options);
+  const auto rebuilds = [](const Event& event) {
+    return operator_action_of(event).value_or(OperatorAction()).rebuilds_cluster();
+  };
+  if (result.finding.verdict == Verdict::invalid &&
+      std::ranges::any_of(history.statistics().fault_events(), rebuilds)) {
+    if (const auto era = decisive_era(check, history, assumed.options)) result = check.conclude(*era, assumed.options);
+  }
   if (result.failure) std::rethrow_exception(result.failure);
   return result;
 }

@@ -35,6 +35,7 @@ enum class CheckKind : std::uint8_t {
   sanitizers,
   commands,
   step_down,
+  audit,
   operations
 };
 
@@ -42,7 +43,7 @@ inline constexpr std::array<std::string_view, static_cast<std::size_t>(CheckKind
     "setup",        "complete",   "steps",     "replies",       "status",         "liveness",
     "availability", "log-alarms", "exits",     "steady-leader", "growth",         "exercised",
     "online",       "assertions", "read-back", "convergence",   "data-directory", "raft",
-    "final-write",  "sanitizers", "commands",  "step-down"};
+    "final-write",  "sanitizers", "commands",  "step-down",     "audit"};
 
 inline std::string check_name(CheckKind kind) {
   return std::string(check_names.at(static_cast<std::size_t>(kind)));

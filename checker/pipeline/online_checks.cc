@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checker/audit/events.h"
 #include "checker/formats/history_stream.h"
 
 namespace ordeal::checker {
@@ -24,6 +25,12 @@ OnlineChecks::OnlineChecks(std::vector<CheckSpec> specs, LinearizableOptions opt
 
 void OnlineChecks::observe(const Event& event) {
   for (Check& check : checks_) check.observe(event);
+  // A rebuild takes the state back in time, which only the final check allows for (eras.h).
+  if (const auto action = operator_action_of(event); action && action->rebuilds_cluster()) {
+    std::erase_if(checks_, [](const Check& check) { return check.spec().checks_operations; });
+    by_key_.clear();
+    keys_.clear();
+  }
   if (event.process == nemesis_process) return;
   const auto owner = std::ranges::find_if(by_key_, [&](const Check& check) { return check.selects(event); });
   if (violation_ || !event.key || owner == by_key_.end()) {

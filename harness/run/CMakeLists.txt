@@ -8,8 +8,8 @@ harness_library(run
     executor/bulk_clients.cc executor/client_oracle.cc executor/cluster_clients.cc executor/convergence.cc
     executor/executor.cc executor/fault_driver.cc executor/fault_driver_membership.cc executor/fault_steps.cc
     executor/outcome.cc executor/progress.cc executor/request_steps.cc executor/resource_watch.cc executor/scheduler.cc
-    executor/operator_steps.cc executor/request_oracle.cc executor/write_log.cc
-    executor/final_write.cc executor/service_probe.cc executor/state_oracle.cc executor/step_keys.cc executor/step_words.cc
+    executor/audit_reads.cc executor/audit_steps.cc executor/auditor.cc executor/operations.cc executor/request_oracle.cc
+    executor/final_write.cc executor/service_probe.cc executor/step_words.cc
     executor/membership.cc executor/run_context.cc executor/service.cc executor/point_source.cc executor/trigger_watch.cc
     images/crash_images.cc images/image_store.cc images/lone_starts.cc
     load/client_load.cc load/cluster_recovery.cc load/command_load.cc load/run_adapter.cc
@@ -25,7 +25,7 @@ ordeal_test(harness_run_test PART_OF harness_cluster_test
     run_outcome_test.cc
     evidence/frozen_copies_test.cc
     executor/executor_test.cc executor/fault_driver_test.cc executor/outcome_test.cc executor/progress_test.cc
-    executor/resource_watch_test.cc executor/write_log_test.cc
+    executor/resource_watch_test.cc
     images/images_test.cc
     load/acknowledged_writes_test.cc load/load_test.cc load/recovery_test.cc load/run_adapter_test.cc
     machine/machine_watch_test.cc

@@ -86,6 +86,11 @@ class SandboxedRun {
                        std::bind_front(&SandboxedRun::enter, this)});
     load_->prepare();
     const bool steps_hold = execute();
+    if (executor_->has_lost_cluster()) {
+      session_.recorder().record(stage_event(stage::failed));
+      session_.end_history();
+      return session_.stop();
+    }
     enter("recovery");
     const bool has_recovered = load_->recover(/*is_decided=*/violated_ || (!steps_hold && script_.is_search()));
     const bool has_failed = !steps_hold || !has_recovered;
@@ -132,7 +137,7 @@ class SandboxedRun {
     load_->end_steps();
     enter("healing");
     executor.finish();
-    session_.restart_ended_nodes();
+    if (!executor.has_lost_cluster()) session_.restart_ended_nodes();
     load_->end(steps_hold);
     online_.reset();
     capture_.reset();
@@ -202,7 +207,8 @@ class SandboxedRun {
 
   void rethrow_failures() const {
     session_.rethrow_failures();
-    for (const auto& failure : {faults_ ? faults_->failure() : nullptr, online_ ? online_->failure() : nullptr}) {
+    for (const auto& failure : {faults_ ? faults_->failure() : nullptr, online_ ? online_->failure() : nullptr,
+                                executor_ ? executor_->failure() : nullptr}) {
       if (failure) std::rethrow_exception(failure);
     }
   }

@@ -15,6 +15,7 @@
 #include "checker/groups/group_status.h"
 #include "checker/pipeline/catalogue.h"
 #include "checker/pipeline/check_kind.h"
+#include "checker/pipeline/eras.h"
 #include "checker/pipeline/other_keys.h"
 #include "harness/record/directory/test_files.h"
 #include "harness/record/history/history_source.h"
@@ -104,7 +105,9 @@ class FinalCheck {
         availability_({.name = check_name(CheckKind::availability), .event_check = [this] { return availability(); }}),
         steady_leader_(checker::SteadyLeaderOptions{.nodes = group_.voters(), .settled = settled_within(plan_)}),
         coverage_(group_.voters()) {
-    for (auto& spec : history_checks(plan_.checks, promised_in(plan_, input.target))) checks_.emplace_back(spec);
+    for (auto& spec :
+         history_checks(plan_.checks, promised_in(plan_, input.target), audit_options(plan_, input.target)))
+      checks_.emplace_back(spec);
   }
 
   CheckedRun run() && {
@@ -288,6 +291,7 @@ class FinalCheck {
     exercise_.observe(event);
     if (event.process != checker::nemesis_process) return;
     has_group_status_ |= event.f == checker::group_status_observation;
+    has_rebuild_ |= event.f == checker::cluster_rebuilt;
     growth_.observe(event);
     step_down_.observe(event);
     declared_exits_.observe(event);
@@ -317,6 +321,8 @@ class FinalCheck {
     for (const checker::NamedViolation& one : anomalies) {
       if (&one == &anomalies.front()) {
         violations.front().interval = one.interval.value_or(checker::Interval());
+        // An audit proves its violation long after the replica was first seen to be wrong.
+        if (violations.front().kind() == CheckKind::audit) violations.front().time = one.interval->from;
       } else {
         violations.push_back(further_violation(finding, one));
         if (!has_own_time) violations.back().time.reset();
@@ -347,8 +353,13 @@ class FinalCheck {
     const CheckKind kind = checker::check_kind(check.spec().name);
     checker::LinearizableOptions options = options_from_now(plan_.check_time_limit);
     options.progress = input_.progress;
-    checker::CheckResult result = check.conclude(events_, options);
+    const auto era = has_rebuild_ && check.spec().model ? decisive_era(check, events_, options) : nullptr;
+    checker::HistoryStream& events = era ? *era : events_;
+    checker::CheckResult result = check.conclude(events, options);
     Finding& finding = result.finding;
+    if (era && finding.verdict == Verdict::valid)
+      finding.summary += " since the cluster was last rebuilt; the earlier operations passed too";
+    if (kind == CheckKind::audit && finding.skipped) return;
     // A light load may do too little for its check during a short script, which proves something all the same.
     if (kind == CheckKind::operations && finding.verdict == Verdict::not_exercised && exercise_.steps_wrote()) {
       finding.verdict = Verdict::valid;
@@ -361,13 +372,13 @@ class FinalCheck {
     const bool names_key = finding.verdict == Verdict::invalid && finding.witness && finding.witness->key;
     if (!names_key || !check.spec().keys_are_independent) return add_result(result);
     std::vector<Finding> others =
-        findings_of_other_keys(check.spec(), result, events_, options_from_now(std::chrono::seconds(5)));
+        findings_of_other_keys(check.spec(), result, events, options_from_now(std::chrono::seconds(5)));
     std::optional<std::vector<Violation>> of_keys;
     if (check.spec().model == checker::ModelName::cas_register) {
       const std::optional<Finding> read_back =
           stages_.read_back ? std::optional(check_read_back(plan_, input_.target, stages_)) : std::nullopt;
       result.failing_keys.insert(*finding.witness->key);
-      of_keys = register_violations(finding, others, events_, result.failing_keys, out_.history.faults(),
+      of_keys = register_violations(finding, others, events, result.failing_keys, out_.history.faults(),
                                     read_back && read_back->verdict == Verdict::invalid);
     } else if (check.spec().model) {
       of_keys = violations_of_keys(finding, others);
@@ -505,6 +516,7 @@ class FinalCheck {
         return add(check_final_write(plan_, input_.target, stages_));
       case CheckKind::data_directory:
         return add(outside_files_.finding());
+      case CheckKind::audit:
       case CheckKind::replies:
       case CheckKind::assertions:
       case CheckKind::sanitizers:
@@ -547,7 +559,7 @@ class FinalCheck {
   FailpointHits failpoint_hits_;
   DeclaredExits declared_exits_{input_.target, plan_, settled_within(plan_)};
   RunEvidence evidence_;
-  bool has_group_status_ = false;
+  bool has_group_status_ = false, has_rebuild_ = false;
   CheckedRun out_;
 };
 

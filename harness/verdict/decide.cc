@@ -54,6 +54,11 @@ bool follows_from(const Violation& effect, const Violation& cause) {
   if (of_effect == exits) return of_cause == sanitizers && cause.node == effect.node;
   if (effect.verdict == Verdict::invalid) {
     if (cause.verdict != Verdict::invalid) return false;
+    if (of_effect == audit) {
+      const bool shares_key = std::ranges::find_first_of(cause.keys, effect.keys) != cause.keys.end();
+      return of_cause == operations && ((cause.anomaly == lost_write_anomaly && effect.anomaly == "missing-write") ||
+                                        (shares_key && cause.anomaly != stale_read_anomaly));
+    }
     if (of_effect == read_back) return of_cause == operations && explains_loss(cause, effect);
     return of_effect == steps && (of_cause == operations || of_cause == status || of_cause == raft);
   }

@@ -24,7 +24,7 @@ struct OnlineCheck::State {
   State(const Recorder& written_by, const OnlineOptions& options)
       : recorder(written_by),
         history(recorder.file()),
-        checks(history_checks(options.checks, options.promised), with_clock(options.linearizable),
+        checks(history_checks(options.checks, options.promised, options.audit), with_clock(options.linearizable),
                options.most_events) {}
 
   const Recorder& recorder;
@@ -96,6 +96,7 @@ struct OnlineCheck::State {
 
 OnlineOptions online_options(const Plan& plan, const Target& target) {
   OnlineOptions options{.checks = plan.checks, .linearizable = {}, .promised = promised_in(plan, target)};
+  options.audit = audit_options(plan, target);
   options.linearizable.time_limit = std::chrono::seconds(5);
   options.linearizable.memory_limit = plan.check_memory_limit / 4;
   return options;

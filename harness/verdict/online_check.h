@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "checker/audit/audit_check.h"
 #include "checker/linearizable.h"
 #include "harness/record/events/recorder.h"
 #include "harness/spec/plan/consistency_section.h"
@@ -29,6 +30,7 @@ struct OnlineOptions {
   checker::LinearizableOptions linearizable;
   Promised promised = {};
   std::size_t most_events = 1'000'000;  // held at the same time, for keys that are still in use
+  checker::AuditOptions audit{};
 };
 
 // For a run of this plan.

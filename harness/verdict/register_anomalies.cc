@@ -145,6 +145,12 @@ class RegisterAnomalies {
   }
 
   bool is_proven_stale(const Event& read) const { return proven_stale_.contains(read.index); }
+  // Whether a read that began later has returned the same outdated value.
+  bool was_repeated(const Event& read) const {
+    return std::ranges::any_of(accesses_.reads, [&](const RegisterRead& one) {
+      return one.completion.key == read.key && one.completion.value == read.value && one.invoked > read.time + 200ms;
+    });
+  }
   bool may_be_stale(const Event& read) const { return is_near(seen_times_, read); }
 
  private:
@@ -178,6 +184,12 @@ std::vector<Violation> register_violations(checker::Finding& first, std::vector<
     const bool is_lost = violation_in(finding).anomaly == stale_read_anomaly &&
                          (stays_lost ? !registers.is_proven_stale(witness.completion)
                                      : has_loss && !registers.may_be_stale(witness.completion));
+    const bool is_observed =
+        stays_lost || registers.is_proven_stale(witness.completion) || registers.was_repeated(witness.completion);
+    if (witness.anomaly == stale_read && witness.call.f == "read" && !is_observed)
+      finding.details.emplace_back(
+          "No later read shows what became of the missed write, so the history cannot tell a stale read from a lost "
+          "write.");
     if (is_lost && witness.anomaly == stale_read) name_violation(finding, lost_write);
     has_dirty_read |= witness.anomaly == dirty_read;
     Violation violation = violation_in(finding, is_lost ? lost_write_anomaly : "");

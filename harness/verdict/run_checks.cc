@@ -25,7 +25,22 @@ std::string_view owning_check(const checker::Event& event) {
 
 }  // namespace
 
-std::vector<checker::CheckSpec> history_checks(const std::vector<std::string>& names, const Promised& promised) {
+checker::AuditOptions audit_options(const Plan& plan, const Target& target) {
+  const Promised promised = promised_in(plan, target);
+  const bool has_registers = std::ranges::count(plan.checks, "linearizable") > 0;
+  const auto is_register = [has_registers](const checker::Event& event) {
+    if (event.process == checker::nemesis_process) return has_prefix(*event.key, audit_key_prefix);
+    const std::string_view owner = owning_check(event);
+    return owner.empty() ? has_registers : owner == "linearizable";
+  };
+  const BackupSpec backup = target.backup.value_or(BackupSpec());
+  const bool checks_operations = std::ranges::count(plan.checks, CheckKind::operations, checker::check_kind) > 0;
+  return {is_register, checks_operations && promised.registers.empty() && promised.step_registers.empty(),
+          backup.may_lag, backup.is_atomic};
+}
+
+std::vector<checker::CheckSpec> history_checks(const std::vector<std::string>& names, const Promised& promised,
+                                               const checker::AuditOptions& audit) {
   std::vector<checker::CheckSpec> specs;
   specs.push_back({.name = ReplyCheck::name, .event_check = [] { return std::make_unique<ReplyCheck>(); }});
   for (const std::string& name : names) {
@@ -49,6 +64,8 @@ std::vector<checker::CheckSpec> history_checks(const std::vector<std::string>& n
     spec.selects = [prefix](const checker::Event& event) { return event.key && has_prefix(*event.key, prefix); };
     spec.is_optional = true;
   }
+  specs.push_back({.name = check_name(CheckKind::audit),
+                   .event_check = [audit] { return std::make_unique<checker::AuditCheck>(audit); }});
   if (const auto status = std::ranges::find(names, CheckKind::status, checker::check_kind); status != names.end()) {
     specs.push_back({.name = *status, .event_check = [] { return std::make_unique<checker::GroupStatusCheck>(); }});
   }

@@ -78,6 +78,7 @@ class Control {
 
   // A successful backup replaces the previous one.
   virtual Reply back_up(const Node& /*at*/) { return {}; }
+  virtual bool backup_has_changed() const { return false; }  // since back_up() returned
   // The next three rebuild the cluster from one survivor, or without one from the backup. The first makes all nodes
   // spares, and returns whether the survivor was running and has stopped gracefully. The second returns when the
   // members of the new cluster are ready, and the third is for a cluster that accepts writes.

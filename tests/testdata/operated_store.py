@@ -40,6 +40,8 @@ class Primary:
         self.earlier = dict(self.values)  # before the last write
         self.first_backup = None
         self.leases, self.keys, self.lock = [], {}, threading.Lock()
+        if "restart-reverts" in TRAITS:
+            self.values = {key: "1" for key in self.values}
         if "--recover" in sys.argv:
             if "recovery-keeps-members" not in TRAITS:
                 self.members = founders
@@ -103,6 +105,8 @@ class Primary:
         return 200, "-"
 
     def restore(self, *path):
+        if "restore-is-refused" in TRAITS or ("restore-needs-empty-store" in TRAITS and self.values):
+            return 409, "-"
         self.values = {} if "restore-does-nothing" in TRAITS else load("/" + "/".join(path))
         return self.store()
 

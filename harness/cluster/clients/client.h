@@ -9,8 +9,11 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "checker/event.h"
@@ -36,6 +39,11 @@ struct Revisions {
   std::int64_t store = 0;
 };
 
+struct KeyRange {
+  std::map<std::string, std::pair<checker::Value, Revisions>> keys{};
+  std::int64_t revision = 0;  // of the store
+};
+
 class Client {
  public:
   virtual ~Client() = default;
@@ -59,6 +67,13 @@ class Client {
 
   // After a successful read.
   virtual Revisions revisions() const { return {}; }
+  // Reads these keys with one request, which may return others too if the whole state is small. nullopt: the protocol
+  // has no such request, or it has failed. `keys` must live until the return.
+  virtual boost::asio::awaitable<std::optional<KeyRange>> read_many(const std::vector<std::string>& /*keys*/,
+                                                                    bool /*is_state_small*/,
+                                                                    std::chrono::nanoseconds /*timeout*/) {
+    co_return std::nullopt;
+  }
 };
 
 // Receives each request when it ends, including redirects and retries. The text is neither escaped nor redacted.

@@ -126,6 +126,17 @@ EtcdClient::EtcdClient(const ClientOptions& options, boost::asio::io_context& io
       serializable_(options.read_mode == "local"),
       value_bytes_(options.value_bytes) {}
 
+boost::asio::awaitable<std::optional<KeyRange>> EtcdClient::read_many(const std::vector<std::string>& keys,
+                                                                      bool is_state_small,
+                                                                      std::chrono::nanoseconds timeout) {
+  if (!is_state_small || keys.size() < 4) co_return std::nullopt;
+  const HttpRequest message{
+      "POST", "/v3/kv/range",
+      fmt::format(R"({{"key":"AA==","range_end":"AA==","limit":1000,"serializable":{}}})", serializable_)};
+  const HttpResult answer = co_await connection_.exchange(message, timeout);
+  co_return etcd_range(answer);
+}
+
 boost::asio::awaitable<Outcome> EtcdClient::request(const Operation& operation, std::chrono::nanoseconds timeout) {
   const HttpRequest message = etcd_request(operation, serializable_, value_bytes_);
   if (operation.f == "watch") {

@@ -27,6 +27,8 @@ class EtcdClient final : public KeyValueClient {
  public:
   EtcdClient(const ClientOptions& options, boost::asio::io_context& io);
   Revisions revisions() const override { return revisions_; }
+  boost::asio::awaitable<std::optional<KeyRange>> read_many(const std::vector<std::string>& keys, bool is_state_small,
+                                                            std::chrono::nanoseconds timeout) override;
 
  private:
   boost::asio::awaitable<Outcome> request(const workloads::Operation& operation,

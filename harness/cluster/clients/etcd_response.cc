@@ -99,6 +99,27 @@ EtcdError etcd_error(const std::string& message) {
   return {.name = message.substr(0, longest_name), .definite = false};
 }
 
+std::optional<KeyRange> etcd_range(const HttpResult& answer) {
+  const json::value body = json_or_null(answer.body);
+  const auto number = [](const json::value& in, const char* field) {
+    return parse_decimal<std::int64_t>(string_field(in, field).value_or("")).value_or(0);
+  };
+  KeyRange range{.revision = number(body, "/header/revision")};
+  const json::value* items = field_of(body, "kvs");
+  if (range.revision == 0 || field_of(body, "more") != nullptr || items == nullptr || !items->is_array())
+    return std::nullopt;
+  for (const json::value& item : items->get_array()) {
+    if (!item.is_object()) return std::nullopt;
+    const std::optional<std::string> key = bytes_of(item.get_object(), "key"),
+                                     value = bytes_of(item.get_object(), "value");
+    if (!key || !value) return std::nullopt;
+    range.keys[*key] = {
+        history_value(*value),
+        {number(item, "create_revision"), number(item, "mod_revision"), number(item, "version"), range.revision}};
+  }
+  return range;
+}
+
 Outcome etcd_outcome(const Operation& operation, const HttpResult& answer, Revisions* of_read) {
   const json::value body = json_or_null(answer.body);
   if (of_read != nullptr && operation.f == "read") {

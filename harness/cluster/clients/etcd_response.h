@@ -43,4 +43,7 @@ EtcdError etcd_error(const std::string& message);
 // For a read, write or cas of one key, or a transaction without conditions.
 Outcome etcd_outcome(const workloads::Operation& operation, const HttpResult& answer, Revisions* of_read = nullptr);
 
+// nullopt: the response is an error, invalid or incomplete.
+std::optional<KeyRange> etcd_range(const HttpResult& answer);
+
 }  // namespace ordeal::harness

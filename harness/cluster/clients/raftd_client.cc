@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <cassert>
 #include <optional>
@@ -120,15 +121,30 @@ std::optional<Value> raftd_result(const Operation& operation, const json::value&
   return Map{{"value", value}, {"index", index}};
 }
 
+Revisions revisions_in(const json::value& read) {
+  const auto number = [&](const char* name) {
+    const json::value* field = field_of(read, name);
+    return field != nullptr && field->is_int64() ? field->get_int64() : 0;
+  };
+  return {.created = number("created"), .modified = number("modified"), .version = number("version")};
+}
+
+std::optional<KeyRange> raftd_range(const HttpResult& answer) {
+  const json::value body = json_or_null(answer.body);
+  const json::value* keys = field_of(body, "keys");
+  if (keys == nullptr || !keys->is_object()) return std::nullopt;
+  KeyRange range;
+  for (const auto& [key, read] : keys->get_object()) {
+    const auto value = string_field(read, "value");
+    if (!value) return std::nullopt;
+    range.keys[key] = {history_value(*value), revisions_in(read)};
+  }
+  return range;
+}
+
 Outcome raftd_outcome(const Operation& operation, const HttpResult& answer, Revisions* of_read = nullptr) {
   const json::value body = json_or_null(answer.body);
-  if (of_read != nullptr && operation.f == "read") {
-    const auto number = [&](const char* name) {
-      const json::value* field = field_of(body, name);
-      return field != nullptr && field->is_int64() ? field->get_int64() : 0;
-    };
-    *of_read = {.created = number("created"), .modified = number("modified"), .version = number("version")};
-  }
+  if (of_read != nullptr && operation.f == "read") *of_read = revisions_in(body);
   Outcome outcome = classify_response(operation, answer, raftd_result(operation, body), flag_in_body(body, "definite"),
                                       std::string(string_field(body, "code").value_or("")));
   if (outcome.type == EventType::ok && operation.f == "cas-all" && flag_in_body(body, "succeeded") == false) {
@@ -243,6 +259,15 @@ boost::asio::awaitable<void> RaftdClient::send_again(const Operation& operation,
 TracedHttp& RaftdClient::next_connection() {
   at_ = (at_ + 1) % connections_.size();
   return *connections_[at_];
+}
+
+boost::asio::awaitable<std::optional<KeyRange>> RaftdClient::read_many(const std::vector<std::string>& keys,
+                                                                       bool /*is_state_small*/,
+                                                                       std::chrono::nanoseconds timeout) {
+  if (read_mode_ != "local") co_return std::nullopt;
+  request_ = {"POST", "/local-reads", json::serialize(json::object{{"keys", json::array(keys.begin(), keys.end())}})};
+  const HttpResult answer = co_await connections_.front()->exchange(request_, timeout);
+  co_return raftd_range(answer);
 }
 
 HttpRequest RaftdClient::request_for(const Operation& operation) const {

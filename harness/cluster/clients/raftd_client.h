@@ -49,6 +49,8 @@ class RaftdClient final : public KeyValueClient {
                                          std::chrono::nanoseconds timeout) override;
   std::string asked_last() const override { return acknowledged_by_; }
   Revisions revisions() const override { return revisions_; }
+  boost::asio::awaitable<std::optional<KeyRange>> read_many(const std::vector<std::string>& keys, bool is_state_small,
+                                                            std::chrono::nanoseconds timeout) override;
 
  private:
   boost::asio::awaitable<Outcome> request(const workloads::Operation& operation,

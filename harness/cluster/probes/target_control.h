@@ -40,6 +40,7 @@ class TargetControl final : public nemesis::Control {
   nemesis::Reply undo(const nemesis::PerformedAction& action) override;
   bool restart_crashed() override;
   nemesis::Reply back_up(const nemesis::Node& at) override;
+  bool backup_has_changed() const override;
   bool shut_down(const nemesis::Node& survivor) override;
   nemesis::Reply rebuild(const nemesis::Node& survivor) override;
   nemesis::Reply finish_rebuild(const nemesis::Node& survivor, const nemesis::Node& leader) override;
@@ -62,6 +63,7 @@ class TargetControl final : public nemesis::Control {
   const Target& target_;
   NodeProcesses& nodes_;
   ChangeTrace trace_;
+  std::string saved_files_;  // their names, sizes and times when the last backup ended
   std::mutex mutex_;
   std::map<nemesis::Node, int> announced_;                          // by add(); guarded by mutex_
   std::set<std::pair<nemesis::Node, std::string>> enabled_points_;  // guarded by mutex_

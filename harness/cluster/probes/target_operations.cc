@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <filesystem>
+#include <set>
 
 #include "harness/cluster/nodes/bring_up.h"
 #include "harness/cluster/nodes/cluster_error.h"
@@ -20,6 +22,17 @@ std::filesystem::path latest_backup(const NodeProcesses& nodes) {
   return backup_at(nodes, "n1").replace_extension("latest");
 }
 
+std::string describe_files(const std::filesystem::path& path) {
+  std::error_code gone;
+  if (is_symlink(path) || !is_directory(path))
+    return fmt::format("{} {} {};", path.filename().string(), file_size(path, gone),
+                       last_write_time(path, gone).time_since_epoch().count());
+  std::set<std::string> entries;
+  for (const auto& entry : std::filesystem::directory_iterator(path))
+    entries.insert(is_symlink(entry) ? "" : describe_files(entry));
+  return fmt::format("{}", fmt::join(entries, ""));
+}
+
 const RebuildSpec& rebuild_of(const Target& target, const nemesis::Node& survivor) {
   return survivor.empty() ? target.backup.value().restore : target.recover.value();
 }
@@ -34,7 +47,12 @@ nemesis::Reply TargetControl::back_up(const nemesis::Node& at) {
   if (!exists(saved)) return {.said = "`backup.save` succeeded, but wrote nothing to ${backup}"};
   remove_all(latest_backup(nodes_));
   rename(saved, latest_backup(nodes_));
+  saved_files_ = describe_files(latest_backup(nodes_));
   return reply;
+}
+
+bool TargetControl::backup_has_changed() const {
+  return describe_files(latest_backup(nodes_)) != saved_files_;
 }
 
 bool TargetControl::shut_down(const nemesis::Node& survivor) {
@@ -52,7 +70,8 @@ nemesis::Reply TargetControl::rebuild(const nemesis::Node& survivor) {
   for (const nemesis::Node& node : nodes_.nodes()) {
     if (survivor.empty()) {
       remove_all(backup_at(nodes_, node));
-      copy(latest_backup(nodes_), backup_at(nodes_, node), std::filesystem::copy_options::recursive);
+      using enum std::filesystem::copy_options;
+      copy(canonical(latest_backup(nodes_)), backup_at(nodes_, node), recursive | copy_symlinks);
     }
     nodes_.write_files(node, spec.files);
     nodes_.add_arguments_once(node, spec.arguments);

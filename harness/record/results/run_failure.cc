@@ -18,9 +18,10 @@ FailureKind kind_of_failure(const RunFailure& failure) {
   if (is_outage(check, failure.verdict)) return FailureKind::outage;
   if (check == log_alarms || check == sanitizers) return FailureKind::alarm;
   if (step == StepFailure::states_differ) return FailureKind::states_differ;
-  if (step == StepFailure::members_differ) return FailureKind::members_differ;
+  const bool lists_wrong_members = check == audit && failure.anomaly.ends_with("-members");
+  if (step == StepFailure::members_differ || lists_wrong_members) return FailureKind::members_differ;
   const bool is_rebuild = step == StepFailure::restore_changes_state || step == StepFailure::recover_changes_state;
-  const bool is_about_data = is_rebuild || check == operations || check == status || check == raft ||
+  const bool is_about_data = is_rebuild || check == audit || check == operations || check == status || check == raft ||
                              check == read_back || check == final_write;
   return is_about_data ? FailureKind::inconsistency : FailureKind::other;
 }

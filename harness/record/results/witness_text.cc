@@ -15,7 +15,7 @@ using checker::History;
 using checker::Witness;
 
 bool same_event(const Event& a, const Event& b) {
-  return a.index == b.index && a.process == b.process && a.type == b.type;
+  return a.index == b.index && a.process == b.process && a.type == b.type && a.key == b.key;
 }
 
 }  // namespace

@@ -11,7 +11,7 @@ namespace ordeal::harness {
 
 std::string promise_words(std::string_view check) {
   using Words = std::pair<std::string_view, std::string_view>;
-  constexpr std::array<Words, 24> table = {{
+  constexpr std::array<Words, 25> table = {{
       {"linearizable",
        "Each operation takes effect atomically between its invocation and completion, so a read returns the latest "
        "value."},
@@ -29,6 +29,7 @@ std::string promise_words(std::string_view check) {
       {"status", "Each term has at most one leader, and nodes that applied the same entries have the same state."},
       {"raft", "The events that the nodes report obey the safety rules of Raft."},
       {"liveness", "Every node serves requests again after all faults are healed."},
+      {"audit", "Every replica holds the keys and members that its writes and changes have established."},
       {"read-back", "Every acknowledged write can be read after all faults are healed."},
       {"convergence", "Every member catches up with the others after all faults are healed."},
       {"availability", "Writes succeed whenever a majority of nodes is running and connected."},

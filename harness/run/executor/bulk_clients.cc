@@ -67,7 +67,7 @@ struct BulkClients::State {
     workloads::Operation operation{.f = typical_call(step).f, .key = {}, .value = {}};
     for (std::chrono::milliseconds delay{0}; job.has_more();) {
       const std::uint64_t key = step.first_key + job.started++ % step.keys;
-      operation.key = job.group.place(fmt::format("{}bulk-{}", step_register_prefix, key));
+      operation.key = job.group.place(bulk_key(key));
       if (step.kind == script::Bulk::Kind::write) operation.value = ++last_value;
       const checker::Event completion = co_await client.invoke(process, operation, step.timeout);
       job.count(completion);

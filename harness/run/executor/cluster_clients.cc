@@ -38,6 +38,31 @@ std::vector<std::string> keys_of_transaction(const workloads::Operation& read, c
   return keys;
 }
 
+// Lets an audit ask for the final reads while the load runs.
+class SharedGenerator final : public workloads::Generator {
+ public:
+  explicit SharedGenerator(std::unique_ptr<Generator> inner) : inner_(std::move(inner)) {}
+
+  workloads::Operation next(checker::Process process) override { return call(&Generator::next, process); }
+  void returned(const checker::Event& completion) override { call(&Generator::returned, completion); }
+  std::vector<std::string> take_retired_keys() override { return call(&Generator::take_retired_keys); }
+  void begin_catch_up() override { call(&Generator::begin_catch_up); }
+  int streams_behind() const override { return call(&Generator::streams_behind); }
+  std::vector<workloads::Operation> final_reads() const override { return call(&Generator::final_reads); }
+  workloads::Operation probe() const override { return call(&Generator::probe); }
+
+ private:
+  template <typename Function, typename... Arguments>
+  std::invoke_result_t<Function, Generator&, const Arguments&...> call(Function function,
+                                                                       const Arguments&... arguments) const {
+    const std::lock_guard lock(mutex_);
+    return std::invoke(function, *inner_, arguments...);
+  }
+
+  mutable std::mutex mutex_;
+  const std::unique_ptr<Generator> inner_;
+};
+
 }  // namespace
 
 // The coroutines take copies, since they outlive the step.
@@ -77,37 +102,46 @@ struct ClusterClients::StepClients {
     options.trace = [&response](Exchange exchange) { response = std::move(exchange.response); };
     const std::unique_ptr<Client> client = make_client(options, io);
     const workloads::Operation operation{.f = call.f, .key = call.key, .value = call.value};
+    const checker::Event invocation{
+        .time = recorder.now(), .f = call.f, .key = call.key, .value = call.value, .node = options.node};
     Outcome outcome = co_await client->invoke(operation, call.timeout);
     redact_result(operation, outcome);
     if (!outcome.impossible.empty()) recorder.record(impossible_reply_event(call.at, operation, outcome));
     checker::Event completion{.type = outcome.type, .f = call.f, .value = outcome.value, .error = outcome.error};
+    recorder.record(to_event(checker::Probe{invocation, completion}));
     if (outcome.type != checker::EventType::ok && !response.empty())
       completion.value = printable_answer(without_credentials(response, TextSyntax::prose), 200);
     co_return completion;
   }
 
-  boost::asio::awaitable<KeyReading> read(script::Call call, ClientOptions options) {
-    RecordedClient client({options}, io, recorder);
-    ClientProcess process(numbers);
-    const workloads::Operation operation{.f = call.f, .key = call.key, .value = {}};
-    KeyReading reading;
-    reading.completion = co_await client.invoke(process, operation, call.timeout);
-    reading.revisions = client.revisions();
-    co_return reading;
-  }
-
-  boost::asio::awaitable<std::vector<Outcome>> read_each(std::vector<std::string> keys, ClientOptions options,
-                                                         script::Duration timeout) {
-    const std::unique_ptr<Client> client = make_client(options, io);
-    std::vector<Outcome> outcomes;
+  boost::asio::awaitable<checker::Replica> read_each(checker::Replica replica, std::vector<std::string> keys,
+                                                     ClientOptions options, bool is_state_small) {
+    const script::Duration timeout = script::Call().timeout;
+    const std::pair name(replica.node, options.read_mode);
+    std::unique_ptr<Client> client = std::move(auditing[name]);
+    if (!client) client = make_client(options, io);
+    const std::optional<KeyRange> range = co_await client->read_many(keys, is_state_small, timeout);
     for (const std::string& key : keys) {
       const workloads::Operation operation{.f = "read", .key = key, .value = {}};
-      outcomes.push_back(co_await client->invoke(operation, timeout));
-      redact_result(operation, outcomes.back());
-      if (outcomes.back().type != checker::EventType::ok) break;
-      outcomes.back().revision = client->revisions().modified;
+      Outcome outcome{checker::EventType::ok, {}, ""};
+      Revisions revisions;
+      if (!range) {
+        outcome = co_await client->invoke(operation, timeout);
+        revisions = client->revisions();
+      } else if (range->keys.contains(key)) {
+        std::tie(outcome.value, revisions) = range->keys.at(key);
+      }
+      redact_result(operation, outcome);
+      if (!outcome.impossible.empty()) recorder.record(impossible_reply_event(options.node, operation, outcome));
+      if (outcome.type != checker::EventType::ok) {
+        replica.error = outcome.error.empty() ? "an error" : redacted(outcome.error);
+        break;
+      }
+      if (replica.keys.empty()) replica.revision = range ? range->revision : revisions.store;
+      replica.keys.push_back({key, outcome.value, revisions.created, revisions.modified, revisions.version});
     }
-    co_return outcomes;
+    if (replica.error.empty()) auditing[name] = std::move(client);
+    co_return replica;
   }
 
   template <typename Result>
@@ -120,8 +154,9 @@ struct ClusterClients::StepClients {
   ProcessNumbers own_numbers{0};
   ProcessNumbers& numbers;
   boost::asio::io_context io{1};
-  std::map<ConnectionKey, std::shared_ptr<Connection>> connections;  // used only by the loop's thread
-  std::uint64_t calls = 0;                                           // likewise
+  std::map<ConnectionKey, std::shared_ptr<Connection>> connections;                 // used only by the loop's thread
+  std::uint64_t calls = 0;                                                          // likewise
+  std::map<std::pair<std::string, std::string>, std::unique_ptr<Client>> auditing;  // by node and read mode; likewise
   std::once_flag started;
   std::jthread thread;  // starts with the first call, and ends after `work`
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{io.get_executor()};
@@ -132,7 +167,8 @@ ClusterClients::ClusterClients(const script::Script& script, ClusterSession& ses
       uses_only_leaders_(script.settings.pin == pin_to_leader),
       acknowledged_(workloads::own_checks_of(script.settings.workload), promised_in(script.settings, session.target()),
                     std::ranges::count(script.settings.checks, "linearizable") > 0),
-      largest_value_(std::max<std::uint64_t>(script.settings.value_bytes, 1)) {
+      load_value_bytes_(script.settings.value_bytes),
+      has_other_keys_(!std::holds_alternative<workloads::RegisterSpec>(script.settings.workload)) {
   if (const Plan& plan = script.settings; script.has_load && sends_requests(session.target())) {
     LoadOptions options{.clients = plan.clients,
                         .rate = plan.rate,
@@ -151,16 +187,18 @@ ClusterClients::ClusterClients(const script::Script& script, ClusterSession& ses
     } else if (!plan.pin.empty()) {
       std::erase_if(options.endpoints, [&](const Endpoint& one) { return one.node != plan.pin; });
     }
-    generator_ = workloads::make_generator(plan.workload, *plan.seed);
+    generator_ = std::make_unique<SharedGenerator>(workloads::make_generator(plan.workload, *plan.seed));
     load_ = std::make_unique<Load>(std::move(options), *generator_, session.recorder());
   }
   steps_ = std::make_unique<StepClients>(session.recorder(), load());
   if (script::has_step<script::Bulk>(script))
     bulk_ = std::make_unique<BulkClients>(session.recorder(), steps_->numbers);
-  const bool rebuilds = script::has_step<script::Rebuild>(script);
-  session.recorder().listen(this, [this, has_load = script.has_load, rebuilds](const checker::Event& event) {
-    if (rebuilds) writes_.observe(event);
-    if (event.key && (!has_load || has_prefix(*event.key, key_marker))) step_keys_.observe(event);
+  session.recorder().listen(this, [this, has_load = script.has_load](const checker::Event& event) {
+    if (event.type == checker::EventType::ok && event.f != "read" && event.key &&
+        (!has_load || has_prefix(*event.key, key_marker))) {
+      const std::lock_guard lock(mutex_);
+      step_keys_[*event.key] = event.index;
+    }
     acknowledged_.observe(event);
     if (uses_only_leaders_) track_leaders(event);
   });
@@ -232,7 +270,8 @@ ClientOptions ClusterClients::options_for(const script::Call& call) const {
 }
 
 std::future<BulkCounts> ClusterClients::send_bulk(const script::Bulk& bulk, std::stop_token stop) {
-  largest_value_ = std::max(largest_value_, bulk.bytes);
+  for (std::uint64_t i = 0; bulk.bytes > 0 && i < std::min(bulk.count, bulk.keys); ++i)
+    note_value_bytes(keys_under_test().place(bulk_key(bulk.first_key + i)), bulk.bytes);
   return bulk_->send(bulk, options_for(typical_call(bulk)), std::move(stop), keys_under_test());
 }
 
@@ -245,22 +284,52 @@ std::function<std::future<checker::Event>()> ClusterClients::prepare(const scrip
   const ClientOptions options = options_for(call);
   script::Call placed = call;
   placed.key = keys_under_test().place(call.key);
-  if (call.recorded) keys_.insert(placed.key);
+  if (call.bytes > 0) note_value_bytes(placed.key, call.bytes);
+  if (call.recorded && (!load_ || is_reserved_key(placed.key))) {
+    const std::lock_guard lock(mutex_);
+    step_keys_.try_emplace(placed.key, 0);
+  }
   return [this, placed, options] {
     return steps_->spawn(placed.recorded ? steps_->recorded(placed, options) : steps_->unrecorded(placed, options));
   };
 }
 
-std::future<KeyReading> ClusterClients::read(const nemesis::Node& node, const std::string& key) {
-  const script::Call call{.at = node, .f = "read", .key = key};
-  return steps_->spawn(steps_->read(call, options_for(call)));
+std::future<checker::Replica> ClusterClients::read_replica(const nemesis::Node& node,
+                                                           const std::vector<std::string>& keys, bool is_local) {
+  constexpr std::uint64_t largest_range = 256 << 10;
+  ClientOptions options = options_for({.at = node, .f = "read", .read_modes = {is_local ? "local" : "linearizable"}});
+  options.client.guide.reset();
+  const std::lock_guard lock(mutex_);
+  std::uint64_t bytes = load_value_bytes_ * keys.size();
+  for (const auto& [key, size] : large_keys_) bytes += size;
+  return steps_->spawn(
+      steps_->read_each({.node = node}, keys, options, bytes <= largest_range && step_keys_.size() <= 4 * keys.size()));
 }
 
-void ClusterClients::record_write(const nemesis::Node& node, const std::string& key, const checker::Value& value) {
-  const checker::Process process = steps_->numbers.take();
-  for (const checker::EventType type : {checker::EventType::invoke, checker::EventType::ok})
-    session_.recorder().record(
-        {.process = process, .type = type, .f = "write", .key = key, .value = value, .node = node});
+void ClusterClients::note_value_bytes(const std::string& key, std::uint64_t bytes) {
+  const std::lock_guard lock(mutex_);
+  large_keys_[key] = std::max(large_keys_[key], bytes);
+}
+
+std::uint64_t ClusterClients::value_bytes(const std::string& key) const {
+  const std::lock_guard lock(mutex_);
+  return large_keys_.contains(key) ? large_keys_.at(key) : is_reserved_key(key) ? 0 : load_value_bytes_;
+}
+
+checker::Process ClusterClients::auditor_process() {
+  const std::lock_guard lock(mutex_);
+  if (!auditor_process_) auditor_process_ = steps_->numbers.take();
+  return *auditor_process_;
+}
+
+std::vector<std::string> ClusterClients::other_keys() const {
+  std::vector<std::string> keys;
+  if (!generator_ || !has_other_keys_) return keys;
+  for (const workloads::Operation& read : generator_->final_reads()) {
+    if (read.f == "read" && read.steps == nullptr && !read.key.empty()) keys.push_back(read.key);
+    std::ranges::move(keys_of_transaction(read, session_.target().client), std::back_inserter(keys));
+  }
+  return keys;
 }
 
 // A load that has never written may ask for something that the target does not support.
@@ -269,50 +338,38 @@ void ClusterClients::expect_progress(const nemesis::Nodes& nodes) {
 }
 
 bool ClusterClients::switch_load(bool on) {
-  if (load_) load_->set_paused(!on);
+  const std::lock_guard lock(mutex_);
+  is_switched_off_ = !on;
+  if (load_) load_->set_paused(is_switched_off_ || is_held_);
   return on || !load_ || load_->counts().open == 0;
+}
+
+void ClusterClients::hold_load(bool is_held) {
+  const std::lock_guard lock(mutex_);
+  is_held_ = is_held;
+  if (load_) load_->set_paused(is_switched_off_ || is_held_);
+}
+
+bool ClusterClients::has_running_load() const {
+  const std::lock_guard lock(mutex_);
+  return load_ && !is_switched_off_;
 }
 
 workloads::Operation ClusterClients::probe() {
   if (generator_) return generator_->probe();
-  return {.f = "read", .key = keys_.empty() ? script::Call().key : *keys_.begin(), .value = {}};
+  const std::lock_guard lock(mutex_);
+  return {.f = "read", .key = step_keys_.empty() ? script::Call().key : step_keys_.begin()->first, .value = {}};
 }
 
 std::vector<workloads::Operation> ClusterClients::final_reads() {
   std::vector<workloads::Operation> reads;
   if (generator_) reads = generator_->final_reads();
-  const std::vector<StepKey> keys = step_keys_.all();
-  for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
-    if (key->was_changed || keys_.contains(key->name)) reads.push_back({.f = "read", .key = key->name, .value = {}});
+  const std::lock_guard lock(mutex_);
+  std::vector<std::pair<std::string, std::uint64_t>> keys(step_keys_.begin(), step_keys_.end());
+  std::ranges::stable_sort(keys, std::greater(), [](const auto& one) { return one.second; });
+  for (const auto& [key, last_write] : keys) {
+    reads.push_back({.f = "read", .key = key, .value = {}});
   }
-  return reads;
-}
-
-LocalReads ClusterClients::read_locally(const nemesis::Nodes& nodes) {
-  constexpr std::uint64_t sampled_bytes = 8 << 20, max_transactional_keys = 9999;
-  std::uint64_t max_keys = 199;
-  std::vector<StepKey> keys;
-  for (const workloads::Operation& read : final_reads()) {
-    if (read.f == "read" && read.steps == nullptr && acknowledged_.contains(read.key))
-      keys.push_back({.name = read.key, .was_changed = true});
-    for (std::string& key : keys_of_transaction(read, session_.target().client)) {
-      keys.push_back({.name = std::move(key), .was_changed = true});
-      max_keys = max_transactional_keys;
-    }
-  }
-  if (const checker::GroupKeys held = keys_under_test(); session_.target().groups)
-    std::erase_if(keys, [&](const StepKey& key) { return !held.contains(key.name); });
-  LocalReads reads{sample_keys(keys, std::clamp<std::uint64_t>(sampled_bytes / largest_value_, 6, max_keys))};
-  reads.is_sample = reads.keys.size() < keys.size();
-  reads.keys.emplace(reads.keys.begin(), keys_under_test().place(std::string(probe_key)));
-  std::map<nemesis::Node, std::future<std::vector<Outcome>>> responses;
-  for (const nemesis::Node& node : nodes) {
-    const script::Call call{.at = node, .f = "read", .read_modes = {"local"}};
-    ClientOptions options = options_for(call);
-    options.client.guide.reset();
-    responses[node] = steps_->spawn(steps_->read_each(reads.keys, options, call.timeout));
-  }
-  for (auto& [node, response] : responses) reads.outcomes[node] = response.get();
   return reads;
 }
 

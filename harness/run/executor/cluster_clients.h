@@ -28,11 +28,14 @@ class ClusterClients final : public Clients {
   bool switch_load(bool on) override;
   void expect_progress(const nemesis::Nodes& nodes) override;
   LoadProgress load_progress() const override { return load_ ? load_->progress() : LoadProgress(); }
-  const StepKeys& keys() const override { return step_keys_; }
-  const WriteLog& writes() const override { return writes_; }
-  void record_write(const nemesis::Node& node, const std::string& key, const checker::Value& value) override;
-  std::future<KeyReading> read(const nemesis::Node& node, const std::string& key) override;
-  LocalReads read_locally(const nemesis::Nodes& nodes) override;
+  std::future<checker::Replica> read_replica(const nemesis::Node& node, const std::vector<std::string>& keys,
+                                             bool is_local) override;
+  std::vector<std::string> other_keys() const override;
+  checker::GroupKeys keys_under_test() const override;
+  std::uint64_t value_bytes(const std::string& key) const override;
+  checker::Process auditor_process() override;
+  bool has_running_load() const override;
+  void hold_load(bool is_held) override;
   std::vector<checker::Quorum> other_quorums() const override;
   std::vector<GroupState> listed_groups() const override;
   std::future<checker::Event> send_to(const checker::Group& group, const script::Call& call) override;
@@ -51,7 +54,7 @@ class ClusterClients final : public Clients {
   ClientOptions options_for(const script::Call& call) const;
 
   nemesis::Node entry_for(const nemesis::Node& node) const;
-  checker::GroupKeys keys_under_test() const;
+  void note_value_bytes(const std::string& key, std::uint64_t bytes);
   void track_leaders(const checker::Event& event);
   nemesis::Nodes leaders() const;
 
@@ -63,11 +66,16 @@ class ClusterClients final : public Clients {
   std::unique_ptr<Load> load_;
   std::unique_ptr<StepClients> steps_;
   std::unique_ptr<BulkClients> bulk_;  // nullptr: the script has no such step
-  std::set<std::string> keys_;         // of the steps' recorded calls
-  StepKeys step_keys_;                 // those of bulk steps as well
-  WriteLog writes_;
   AcknowledgedWrites acknowledged_;
-  std::uint64_t largest_value_;  // bytes
+  const std::uint64_t load_value_bytes_;
+  const bool has_other_keys_;
+
+  mutable std::mutex mutex_;  // guards the rest
+  // The keys of the steps' recorded calls and acknowledged bulk writes, each with the index of its last write.
+  std::map<std::string, std::uint64_t> step_keys_;
+  std::map<std::string, std::uint64_t> large_keys_;  // of steps, with the size of their values
+  std::optional<checker::Process> auditor_process_;
+  bool is_switched_off_ = false, is_held_ = false;
 };
 
 }  // namespace ordeal::harness

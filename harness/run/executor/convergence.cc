@@ -1,8 +1,8 @@
 // Finds out whether members catch up, from what each of them reports or holds itself.
 //
 // The idea: a linearizable read at a follower is served by the leader, and so proves nothing. Instead, take the largest
-// commit and applied index that any member reports, and wait until all have reached them. Without a state hash in the
-// status, also wait until local reads return the same values at all members.
+// commit and applied index that any member reports, and wait until all have reached them. Then the audit waits
+// until local reads return the right values at all members.
 //
 // Writes can free a stuck follower, for example by triggering a snapshot. Yet some correct followers need a write:
 // their leader sends its commit index only with entries, or their applied index skips no-op entries. So a wait sends a
@@ -15,10 +15,10 @@
 
 #include <algorithm>
 
+#include "harness/run/executor/auditor.h"
 #include "harness/run/executor/progress.h"
 #include "harness/run/executor/service.h"
 #include "harness/spec/target/capabilities.h"
-#include "harness/spec/target/client_abilities.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
@@ -28,7 +28,6 @@ using MemberState = MemberProgress::State;
 using IndexGoals = std::map<std::string, std::pair<std::int64_t, nemesis::Node>>;  // by field, with who reported it
 
 constexpr std::chrono::seconds quiet_catch_up{1};
-constexpr std::int64_t convergence_marker = 2;  // no other probe writes this value
 
 const std::vector<std::string> index_fields{"commit_index", "applied_index"};
 
@@ -56,32 +55,10 @@ MemberProgress compare_indexes(const nemesis::Node& node, const NodeView& view, 
   return {node, MemberState::converged, "status"};
 }
 
-std::string value_and_revision(const Outcome& read) {
-  return fmt::format("{:.100}{}", to_string(read.value),
-                     read.revision > 0 ? fmt::format(" from revision {}", read.revision) : "");
-}
-
-MemberProgress compare_values(const nemesis::Node& node, const nemesis::Node& reference, const LocalReads& reads) {
-  const std::vector<Outcome>&own = reads.outcomes.at(node), &expected = reads.outcomes.at(reference);
-  for (std::size_t i = 0; i < own.size(); ++i) {
-    if (own[i].error == not_leader) return {node, MemberState::unobservable, "it redirects local reads to the leader"};
-    if (own[i].type != checker::EventType::ok)
-      return {node, MemberState::unresponsive,
-              fmt::format("its local read of key {} fails with {}", reads.keys[i], own[i].error)};
-    if (i >= expected.size() || expected[i].type != checker::EventType::ok || own[i] == expected[i]) continue;
-    return {node, MemberState::behind,
-            fmt::format("its local read of key {} returns {}, but that of {} returns {}", reads.keys[i],
-                        value_and_revision(own[i]), reference, value_and_revision(expected[i])),
-            /*has_other_value=*/true};
-  }
-  return {node, MemberState::converged,
-          fmt::format("local reads of {}{}", reads.is_sample ? "a sample of " : "", counted(own.size(), "key"))};
-}
-
 }  // namespace
 
-std::vector<MemberProgress> Service::await_convergence() const {
-  std::vector<MemberProgress> progress = await_group_under_test();
+std::vector<MemberProgress> Service::await_convergence(Auditor& auditor) const {
+  std::vector<MemberProgress> progress = await_group_under_test(auditor);
   if (run_.group_was_merged())
     progress = {{"the group under test", MemberState::unobservable, "it was merged into another"}};
   std::ranges::move(await_other_groups(), std::back_inserter(progress));
@@ -130,7 +107,7 @@ std::vector<MemberProgress> Service::await_other_groups() const {
   });
 }
 
-std::vector<MemberProgress> Service::await_group_under_test() const {
+std::vector<MemberProgress> Service::await_group_under_test(Auditor& auditor) const {
   const nemesis::Nodes failed = membership_.failed_nodes();
   nemesis::Nodes members;
   std::vector<MemberProgress> progress;
@@ -145,15 +122,15 @@ std::vector<MemberProgress> Service::await_group_under_test() const {
     }
   }
   if (members.size() == 1) progress.push_back({*members.begin(), MemberState::converged, ""});
+  if (members.size() == 1) auditor.read_at_the_end(members);
   if (members.size() < 2) return progress;
 
   const Duration timeout = run_.faults.with_tcp_backoff(run_.script.settings.recovery_within);
   std::vector<MemberProgress> compared = await_indexes(members, timeout);
   const bool is_behind = std::ranges::count(compared, MemberState::behind, &MemberProgress::state) > 0;
-  if (!is_behind && why_not_able(run_.target.client, "read", "local").empty() &&
-      !reports_state_hash(*members.begin())) {
-    const std::vector<MemberProgress> by_values = await_local_reads(members, timeout);
-    for (std::size_t i = 0; i < compared.size(); ++i) {
+  if (!is_behind && !run_.group_was_merged()) {
+    const std::vector<MemberProgress> by_values = auditor.read_at_the_end(members);
+    for (std::size_t i = 0; i < by_values.size(); ++i) {
       if (by_values[i].state != MemberState::unobservable || compared[i].state == MemberState::unobservable)
         compared[i] = by_values[i];
     }
@@ -164,14 +141,6 @@ std::vector<MemberProgress> Service::await_group_under_test() const {
     progress.push_back(member);
   }
   return progress;
-}
-
-// The status check compares the hashes.
-bool Service::reports_state_hash(const nemesis::Node& node) const {
-  if (std::ranges::count(run_.script.settings.checks, "status") == 0) return false;
-  const auto status = run_.environment.status.query({node}, /*status=*/true, /*metrics=*/false)[node].status;
-  return status.contains("applied_index") && status.contains("state_hash") &&
-         std::holds_alternative<std::string>(status.at("state_hash"));
 }
 
 std::vector<MemberProgress> Service::await_indexes(const nemesis::Nodes& members, Duration timeout) const {
@@ -190,25 +159,6 @@ std::vector<MemberProgress> Service::await_indexes(const nemesis::Nodes& members
     }
     std::vector<MemberProgress> progress;
     for (const nemesis::Node& node : members) progress.push_back(compare_indexes(node, views[node], goals));
-    return progress;
-  });
-}
-
-// The marker shows a member that is behind even if the sample of keys does not.
-std::vector<MemberProgress> Service::await_local_reads(const nemesis::Nodes& members, Duration timeout) const {
-  const auto write = [this] { return try_write(convergence_marker); };
-  write();
-  return await_members(timeout, write, [&] {
-    const LocalReads reads = run_.clients.read_locally(members);
-    // The reference has the marker, and as many members as possible agree with it.
-    const auto rank = [&](const auto& one) {
-      const auto agrees = [&](const auto& other) { return other.second == one.second; };
-      return std::pair(one.second.front().value == checker::Value(convergence_marker),
-                       std::ranges::count_if(reads.outcomes, agrees));
-    };
-    const nemesis::Node& reference = std::ranges::max_element(reads.outcomes, {}, rank)->first;
-    std::vector<MemberProgress> progress;
-    for (const nemesis::Node& node : members) progress.push_back(compare_values(node, reference, reads));
     return progress;
   });
 }

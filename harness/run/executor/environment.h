@@ -11,14 +11,13 @@
 #include <string>
 #include <vector>
 
+#include "checker/audit/events.h"
 #include "checker/groups/topology.h"
 #include "harness/cluster/clients/client.h"
 #include "harness/cluster/groups/group_watch.h"
 #include "harness/cluster/probes/resource_usage.h"
 #include "harness/record/events/recorder.h"
 #include "harness/run/executor/scheduler.h"
-#include "harness/run/executor/step_keys.h"
-#include "harness/run/executor/write_log.h"
 #include "harness/run/load/client_progress.h"
 #include "harness/spec/script/cluster_status.h"
 #include "harness/spec/script/script.h"
@@ -57,19 +56,7 @@ struct BulkCounts {
   std::string last_error{};
 };
 
-struct KeyReading {
-  checker::Event completion;
-  Revisions revisions{};
-};
-
-// What each node holds itself. The first key is the probe key.
-struct LocalReads {
-  std::vector<std::string> keys{};
-  bool is_sample = false;
-  std::map<nemesis::Node, std::vector<Outcome>> outcomes{};  // in the order of the keys, up to the first failure
-};
-
-// The clients of a script. Only the executor's thread calls them.
+// The clients of a script. Only the executor's thread calls them, except for send() and the functions for audits.
 class Clients {
  public:
   virtual ~Clients() = default;
@@ -88,20 +75,21 @@ class Clients {
   virtual void expect_progress(const nemesis::Nodes& nodes) = 0;
   virtual LoadProgress load_progress() const = 0;
 
-  virtual const StepKeys& keys() const = 0;
-  virtual const WriteLog& writes() const = 0;  // empty unless the script rebuilds the cluster
-  // Adds a successful write to the history, without sending it.
-  virtual void record_write(const nemesis::Node& node, const std::string& key, const checker::Value& value) = 0;
-
   // What a write of the probe key needs besides a majority of the group under test.
   virtual std::vector<checker::Quorum> other_quorums() const { return {}; }
   virtual std::vector<GroupState> listed_groups() const { return {}; }
   // Like send() for a call that is not recorded, but with its key moved into this group instead of that under test.
   virtual std::future<checker::Event> send_to(const checker::Group&, const script::Call& call) { return send(call); }
-  // A recorded, linearizable read on a new connection.
-  virtual std::future<KeyReading> read(const nemesis::Node& node, const std::string& key) = 0;
-  // These reads follow no redirect and stay out of the history. The load must have stopped.
-  virtual LocalReads read_locally(const nemesis::Nodes& nodes) = 0;
+  // For audits; any thread.
+  // Reads the keys in their order. Follows no redirect, and records nothing.
+  virtual std::future<checker::Replica> read_replica(const nemesis::Node& node, const std::vector<std::string>& keys,
+                                                     bool is_local) = 0;
+  virtual std::vector<std::string> other_keys() const { return {}; }  // of the load, if they are no registers
+  virtual checker::GroupKeys keys_under_test() const { return {}; }
+  virtual std::uint64_t value_bytes(const std::string& /*key*/) const { return 0; }  // the largest that it was given
+  virtual checker::Process auditor_process() { return 0; }
+  virtual bool has_running_load() const { return false; }
+  virtual void hold_load(bool /*is_held*/) {}  // like switch_load(), and independent of it; never blocks
 };
 
 }  // namespace ordeal::harness

@@ -37,6 +37,7 @@ Executor::Executor(RunContext run, std::function<Traffic()> traffic)
 bool Executor::run(Duration time_limit) {
   const Time began = run_.now();
   startup_looks_like_installation_ = all_members_logged(snapshot_install_activity);
+  auditor_.start();
   for (std::span<const script::Step> rest = run_.script.steps; !rest.empty(); rest = rest.subspan(1)) {
     const bool has_no_group = run_.script.is_search() && run_.group_was_merged();
     if (run_.now() - began > time_limit || has_no_group) {
@@ -49,6 +50,7 @@ bool Executor::run(Duration time_limit) {
       on_course_ = false;
       break;
     }
+    auditor_.await_doubts();
     rest = rest.subspan(schedule_leading_faults(rest));
     if (rest.empty()) break;
     const std::string expected = expectation_words(rest.front(), run_.script, bindings_);
@@ -66,11 +68,40 @@ bool Executor::run(Duration time_limit) {
     on_course_ = on_course_ && step.result != StepResult::failed;
     if (state == RunState::interrupted || outcome.end == StepEnd::finished) return true;
     if (outcome.ends_script()) return step.verdict == checker::Verdict::not_exercised;
+    if (outcome.end == StepEnd::passed) audit_after(rest.front());
   }
   for (const auto& [activity, miss] : missed_activities_) {
     if (!seen_activities_.contains(activity)) record(miss);
   }
   return true;
+}
+
+// A step that must succeed ends a race. Other steps do not wait for an audit, since a delay could hide what they look
+// for.
+void Executor::audit_after(const script::Step& step) {
+  const auto* await = std::get_if<script::Await>(&step.action);
+  const auto* invoke = std::get_if<script::Invoke>(&step.action);
+  const bool has_caught_up = await != nullptr && !await->may_not_happen &&
+                             (script::awaited<script::Conditions>(step) || script::awaited<script::SameMembers>(step));
+  const bool was_served = invoke != nullptr && invoke->expectation == script::Expectation();
+  if (has_caught_up || was_served) auditor_.checkpoint(has_caught_up || invoke->call.f == "read");
+}
+
+StepOutcome Executor::execute(const script::CompareState& step) {
+  nemesis::Nodes asked = nodes(step.nodes);
+  std::erase_if(asked,
+                [healthy = membership_.healthy_voters()](const nemesis::Node& one) { return !healthy.contains(one); });
+  auditor_.stop();
+  const StepOutcome outcome = auditor_.compare(step, asked);
+  auditor_.start();
+  return outcome;
+}
+
+void Executor::end_requests() {
+  std::exchange(stop_bulk_, {}).request_stop();
+  for (const auto& [name, response] : requests_) response.wait();
+  for (const auto& result : bulk_results_) result.wait();
+  named_faults_.clear();
 }
 
 bool Executor::all_members_logged(const std::string& activity) const {
@@ -96,6 +127,7 @@ StepOutcome Executor::outcome_of(const script::Step& step) {
   progress_.before(step, bindings_);
   if (std::string why = script::why_skipped(step, run_.target); !why.empty()) return {StepEnd::skipped, std::move(why)};
   StepOutcome outcome = std::visit([this](const auto& action) { return execute(action); }, step.action);
+  on_course_ = on_course_ && !auditor_.has_healed_faults();
   // No `heal` step may ever look at the effect of these.
   const auto* inject = std::get_if<script::Inject>(&step.action);
   if (inject != nullptr && !inject->name.empty() && (inject->duration || is_request_to_target(inject->fault))) {
@@ -108,7 +140,6 @@ StepOutcome Executor::outcome_of(const script::Step& step) {
   if (outcome.failed() && outcome.end != StepEnd::violated && run_.group_was_merged())
     return {run_.script.is_search() ? StepEnd::skipped : StepEnd::missed, outcome.detail + "; " + merged_note};
   if (outcome.failed() && is_tolerated) return tolerate(step, outcome);
-  if (std::holds_alternative<script::CompareState>(step.action)) return outcome;  // it holds on any course
   if (outcome.end == StepEnd::violated && (!on_course_ || background_fault_was_missed())) {
     return {StepEnd::skipped, "an earlier step missed its state, so this invariant does not apply"};
   }
@@ -157,6 +188,7 @@ void Executor::record(const ExecutedStep& step) const {
 }
 
 void Executor::finish() {
+  auditor_.stop();
   stop_bulk_.request_stop();
   unhealed_ = run_.faults.heal_all();
   if (unhealed_) {

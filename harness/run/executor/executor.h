@@ -14,10 +14,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/executor/operations.h"
 #include "harness/run/executor/outcome.h"
 #include "harness/run/executor/progress.h"
 #include "harness/run/executor/resource_watch.h"
-#include "harness/run/executor/service.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "harness/spec/script/script.h"
 #include "harness/spec/target/target.h"
@@ -34,7 +34,11 @@ class Executor {
   // started ends as usual, with its service probe.
   bool run(script::Duration time_limit = script::Duration::max());
   void finish();  // heals all faults, waits for open requests, and settles unfinished membership changes
-  const Service& service() const { return service_; }
+  bool has_lost_cluster() const { return operations_.has_lost_cluster(); }
+  std::exception_ptr failure() const { return auditor_.failure(); }  // of its background task
+  bool accepts_writes() const { return service_.accepts_writes(); }
+  // These two are for the time after finish(), when the load has stopped, and in this order.
+  std::vector<MemberProgress> await_convergence() { return service_.await_convergence(auditor_); }
   FinalWrites await_final_writes(const std::vector<std::string>& keys) const {
     return service_.await_final_writes(keys, unhealed_.value_or(""));
   }
@@ -53,6 +57,18 @@ class Executor {
   StepOutcome execute(const script::Assert& assertion);
   StepOutcome execute(const script::Resources& step);
   StepOutcome execute(const script::Let& let);
+  StepOutcome execute(const script::CompareState& step);
+  template <script::Operation Kind>
+  StepOutcome execute(Kind operation) {
+    for (std::string* name : operation.nodes()) *name = node(*name);
+    if constexpr (std::is_same_v<Kind, script::Rebuild>) {
+      return operations_.perform(operation, [this] { end_requests(); });
+    } else {
+      return operations_.perform(operation);
+    }
+  }
+  void end_requests();
+  void audit_after(const script::Step& step);
   Observation observe(const script::Leader& leader);
   Observation observe(const script::Conditions& conditions);
   Observation observe(const script::LogLine& line);
@@ -96,29 +112,6 @@ class Executor {
   void require_restored_membership() const;
   std::string why_refusable(const script::Action& request) const;
 
-  // operator_steps.cc
-  StepOutcome execute(const script::Backup& step);
-  StepOutcome execute(const script::Rebuild& step);
-  StepOutcome execute(const script::MoveMember& step);
-  StepOutcome rebuild(const nemesis::Node& survivor);  // empty: from the backup
-  WriteLog::Source shut_down(const nemesis::Node& survivor);
-  StepOutcome check_rebuilt(const WriteLog::Source& source, const nemesis::Node& leader);
-  Observation read_unrecorded(const nemesis::Node& leader, std::span<const StepKey> keys, RegisterValues& values) const;
-
-  // state_oracle.cc
-  struct SavedState {
-    std::uint64_t writes = 0, roster_revision = 0;  // at the time
-    std::vector<std::string> keys{};
-    std::vector<KeyReading> readings{};
-    nemesis::Nodes listing{};  // the nodes that listed `members`
-    std::string members{};
-  };
-  StepOutcome execute(const script::CompareState& step);
-  SavedState save_state(const nemesis::Nodes& nodes) const;
-  std::vector<KeyReading> read_keys(const nemesis::Nodes& nodes, const std::vector<std::string>& keys) const;
-  std::string difference_from_saved(const KeyReading& reading) const;
-  Observation observe_saved_members(const nemesis::Nodes& nodes) const;
-
   // service_probe.cc
   StepOutcome probe_service(const script::Step& step, const std::string& missed);
 
@@ -127,19 +120,18 @@ class Executor {
   const nemesis::Node& node(const std::string& name) const { return bindings_.nodes.at(name); }
   nemesis::Nodes nodes(const script::Names& names) const;
 
-  const RunContext run_;
+  RunContext run_;
   const std::vector<nemesis::Node> first_members_ = run_.environment.cluster.members();
   const Time run_start_ = run_.now() - run_.environment.recorder.now();
   Membership membership_{run_};
   Service service_{run_, membership_};
+  Auditor auditor_{run_, membership_};
+  Operations operations_{run_, membership_, service_, auditor_};
   ProgressWatch progress_;
   std::optional<ResourceWatch> resources_;  // from the first step that needs it
   Bindings bindings_;
-  std::optional<SavedState> saved_;
-  std::optional<WriteLog::Source> backup_;  // when the latest one was taken
-  std::optional<nemesis::Reply> unheeded_;  // to the last administrative request, which had no effect
-  std::optional<std::string> unhealed_;     // what finish() could not undo
-  bool on_course_ = true;                   // every step so far has reached its state
+  std::optional<std::string> unhealed_;  // what finish() could not undo
+  bool on_course_ = true;                // every step so far has reached its state
   bool load_is_paused_ = false;
   std::map<std::string, FaultId> named_faults_;
   std::map<FaultId, const script::Step*> background_faults_;            // those that begin or end in the background

@@ -31,6 +31,7 @@ class Execution : public FakeEnvironmentTest {
     executor.finish();
     Verdict worst = Verdict::valid;
     for (const checker::Event& event : rest_of(history_)) {
+      if (const auto audit = checker::audit_of(event)) last_audit_ = *audit;
       const auto step = step_of(event);
       if (step) worst = checker::worse(worst, step->verdict);
       if (step && step->result == StepResult::failed) last_failure_ = step->expected + ", but " + step->detail;
@@ -49,9 +50,9 @@ class Execution : public FakeEnvironmentTest {
   script::Names lagging_members() {
     const script::Script script{.settings = Plan()};
     FaultDriver faults(environment(time_));
-    const Executor executor({script, target_, environment(time_), faults, nodes_, [this] { return state_; }});
+    Executor executor({script, target_, environment(time_), faults, nodes_, [this] { return state_; }});
     script::Names lagging;
-    for (const MemberProgress& member : executor.service().await_convergence()) {
+    for (const MemberProgress& member : executor.await_convergence()) {
       if (member.state != MemberProgress::State::converged) lagging.push_back(member.node);
     }
     return lagging;
@@ -60,6 +61,7 @@ class Execution : public FakeEnvironmentTest {
   Target target_ = load_target_file("raftd", ORDEAL_CONFIGS).target;
   script::Duration time_limit_ = script::Duration::max();
   std::string last_failure_;
+  checker::Audit last_audit_;
   RunState state_ = RunState::running;
   RunHistory history_{recorder_.file()};
 };
@@ -113,7 +115,8 @@ TEST_F(Execution, GivesALaggingMemberOneWriteButNotTheManyThatWouldFreeAStuckOne
   }
 }
 
-TEST_F(Execution, ComparesTheLocalReadsOfMembersThatReportNoStateHash) {
+TEST_F(Execution, ComparesTheLocalReadsOfMembers) {
+  nodes_.workload_keys = {"x"};
   for (const char* name : {"raftd", "etcd"}) {
     target_ = load_target(name, ORDEAL_CONFIGS);
     nodes_.local_values = {{"n1", 7}, {"n2", 7}, {"n3", 7}};
@@ -170,57 +173,25 @@ TEST_F(Execution, RetriesAWriteAtTheLeaderUnlessThatIsCutOffFromEveryMajority) {
   }
 }
 
-TEST_F(Execution, FindsWhatARestartHasChangedUnlessARequestMayHaveDoneIt) {
-  using enum Verdict;
-  using enum checker::EventType;
-  const auto write = [&](const std::string& key, const checker::Value& value, std::int64_t revision, auto outcome) {
-    for (const auto type : {invoke, outcome})
-      nodes_.step_keys.observe({.type = type, .f = "write", .key = key, .value = value});
-    nodes_.values[key] = value;
-    nodes_.revisions[key] = {.modified = revision, .store = 50};
-  };
-  const auto demote = [&] { nodes_.listed.back().voter = false; };
-  const struct {
-    const char* about;
-    std::function<void()> restart;
-    Verdict verdict;
-  } table[] = {
-      {"nothing", [] {}, valid},
-      {"a value", [&] { nodes_.values["x"] = 0; }, invalid},
-      {"a deleted key", [&] { nodes_.values["deleted"] = 3; }, invalid},
-      {"a key's version", [&] { ++nodes_.revisions["x"].version; }, invalid},
-      {"the store's revision", [&] { --nodes_.revisions["x"].store; }, invalid},
-      {"a late write", [&] { nodes_.values["late"] = 9; }, valid},
-      {"a new write", [&] { write("x", 2, 51, ok); }, valid},
-      {"a new key with an old revision", [&] { write("y", 1, 50, ok); }, invalid},
-      {"a new key", [&] { write("z", 1, 51, ok); }, valid},
-      {"the members", demote, invalid},
-      {"a late membership change", [&] { demote(), nodes_.roster.open_requests["n3"] = {}; }, valid},
-      {"a stale read", [&] { nodes_.values["x"] = 0, target_.promises[""] = {"sequential"}; }, valid},
-  };
-  for (const auto& row : table) {
-    nodes_.revisions.clear();
-    for (const auto outcome : {info, ok}) write("late", 1, 5, outcome);
-    write("deleted", {}, 0, ok);
-    write("x", 1, 7, ok);
-    nodes_.listed.back().voter = true;
-    nodes_.on_inject = row.restart;
-    EXPECT_EQ(execute("{save-state: [L, F]}, {kill: F}, {start: F}, {same-state: [L, F]}"), row.verdict) << row.about;
-  }
+// checker/audit/audit_check_test.cc has what follows from the audits.
+TEST_F(Execution, ExpectsTheSavedMembersAfterARestartUnlessARequestMayHaveChangedThem) {
+  nodes_.workload_keys = {"x"};
+  const std::string steps = "{save-state: [L, F]}, {kill: F}, {start: F}, {same-state: [L, F]}";
+  nodes_.on_inject = [&] { nodes_.listed.back().voter = false; };
+  execute(steps);
+  EXPECT_EQ(last_audit_.expected_members, "n1, n2, n3");
+  EXPECT_EQ(last_audit_.replicas.at(0).members, "n1, n2, n3 (learner)");
+
+  nodes_.listed.back().voter = true;
+  nodes_.on_inject = [&] { nodes_.roster.open_requests["n3"] = {}; };
+  execute(steps);
+  EXPECT_EQ(last_audit_.expected_members, "");
 }
 
 TEST_F(Execution, OfADirectedTestIsInconclusiveIfSameStateComparesNothing) {
   const std::string steps = "{save-state: F}, {kill: F}, {same-state: F}";
   EXPECT_EQ(execute(steps, "exploratory: yes"), Verdict::valid);
   EXPECT_EQ(execute(steps), Verdict::not_exercised);
-}
-
-TEST(SampleOfKeys, HasNewOldAndDeletedOnes) {
-  std::vector<StepKey> keys(100);
-  for (std::size_t i = 0; i < keys.size(); ++i)
-    keys[i] = {.name = std::to_string(i), .was_changed = i < 99, .is_deleted = i >= 40 && i < 43};
-  EXPECT_THAT(sample_keys(keys, 6), ElementsAre("98", "67", "32", "0", "42", "40"));
-  EXPECT_THAT(sample_keys({}, 6), ElementsAre());
 }
 
 TEST_F(Execution, DoesWhatTheStepsSpecifyInOrder) {

@@ -93,7 +93,7 @@ std::string to_string(const FaultState& fault) {
 FaultDriver::FaultDriver(Environment environment)
     : environment_(std::move(environment)), task_(environment_.scheduler.start([this] {
         const std::lock_guard lock(acting_);
-        const Time next = aborted_ || healing_all_ ? Scheduler::never : advance();
+        const Time next = aborted_ || healing_all_ || is_held_ ? Scheduler::never : advance();
         if (!environment_.restart_nodes) return next;
         nemesis::Nodes affected;
         for (const FaultState& fault : active()) {
@@ -378,9 +378,18 @@ std::optional<std::string> FaultDriver::heal_all(const std::function<bool(const 
   return heal_selected(selects);
 }
 
-void FaultDriver::heal_active() {
+void FaultDriver::heal_active(const std::function<bool(const nemesis::Fault&)>& selects) {
   const std::lock_guard lock(acting_);
-  heal_selected({});
+  heal_selected(selects);
+}
+
+void FaultDriver::hold(bool is_held) {
+  if (is_held_.exchange(is_held) && !is_held) task_->wake();
+}
+
+FaultId FaultDriver::take_id() {
+  const std::lock_guard lock(acting_);
+  return add({.fault = {}}, {});
 }
 
 std::optional<std::string> FaultDriver::heal_selected(const std::function<bool(const nemesis::Fault&)>& selects) {

@@ -65,7 +65,11 @@ class FaultDriver {
   // Cancels all scheduled faults, heals the selected ones, and waits until their effects are undone. Returns what is
   // still not as before.
   std::optional<std::string> heal_all(const std::function<bool(const nemesis::Fault&)>& selects = {});
-  void heal_active();  // like heal_all(), but the scheduled faults remain
+  // Like heal_all(), but the scheduled faults remain. These two are also for the auditor's thread.
+  void heal_active(const std::function<bool(const nemesis::Fault&)>& selects = {});
+  void hold(bool is_held);  // no scheduled fault begins or heals meanwhile
+
+  FaultId take_id();  // for something else that the history shows among the faults
 
   // A step's membership change. No fault changes the node in between, and none undoes the change afterwards.
   void begin_change(const nemesis::Node& node);
@@ -129,7 +133,7 @@ class FaultDriver {
   const Environment environment_;
   const Time origin_ = now();
   std::atomic<Time> tcp_backoff_ends_ = origin_;
-  std::atomic<bool> aborted_ = false;
+  std::atomic<bool> aborted_ = false, is_held_ = false;
   std::atomic<bool> healing_all_ = false;  // makes a task that is behind its schedule give up `acting_`
 
   mutable std::mutex states_;  // guards the next two; never held while acting

@@ -65,8 +65,9 @@ StepOutcome Executor::require_request(const script::Step& step, const std::strin
   using enum nemesis::Reply::Declared;
   const auto excused = [&](const std::string& why) { return StepOutcome{StepEnd::missed, missed + "; " + why}; };
   const auto why_excused = [&]() -> std::string {
-    if (!unheeded_) return "the cluster still accepts writes";
-    if (unheeded_->declared == always || (unheeded_->declared == if_quorum_at_risk && membership_.is_quorum_at_risk()))
+    if (!run_.unheeded) return "the cluster still accepts writes";
+    if (run_.unheeded->declared == always ||
+        (run_.unheeded->declared == if_quorum_at_risk && membership_.is_quorum_at_risk()))
       return "the target file declares this refusal";
     const std::string why = why_refusable(step.action);
     return why.empty() ? "" : "the target may refuse that, because " + why;

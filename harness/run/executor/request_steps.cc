@@ -128,7 +128,7 @@ StepOutcome Executor::execute(const script::ChangeMember& change) {
   const Duration within =
       change.within.value_or(run_.default_timeout + (awaits_join ? run_.target.members->joins_within : 0s));
   const nemesis::Reconfiguration::Progress progress = reconfigure(change, within);
-  unheeded_ = progress.unheeded;
+  run_.unheeded = progress.unheeded;
   if (progress.done) {
     membership_.note_committed(changed);
     std::string seen = nemesis::describe_members(progress.members);
@@ -192,7 +192,7 @@ StepOutcome Executor::execute(const script::TransferLeadership& step) {
   nemesis::LeadershipTransfer transfer{.from = node(step.from), .to = node(step.to)};
   for (const Time began = run_.now();; run_.back_off(began)) {
     transfer.run(run_.environment.control, [this] { return run_.find_leader(); }, timeouts);
-    unheeded_ = transfer.reply;
+    run_.unheeded = transfer.reply;
     if (step.expect == script::Expect::any || (should_fail && !transfer.reply.accepted))
       return passed(transfer.reply.said);
     const std::string seen = transfer.describe();

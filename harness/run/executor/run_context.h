@@ -36,6 +36,8 @@ struct RunContext {
   Duration service_bound = script.settings.availability_within;  // for a connected majority
   Duration default_timeout = std::max<Duration>(std::chrono::seconds(15), service_bound);
 
+  std::optional<nemesis::Reply> unheeded{};  // to the last administrative request, which had no effect
+
   // Repeats `observe` until its result holds or can never be decided, at most for `within`. Returns the last result.
   Observation poll(Duration within, const std::function<Observation()>& observe) const;
   void back_off(Time began) const;

@@ -6,9 +6,17 @@
 
 namespace ordeal::harness {
 
+bool Service::serves_reads() const {
+  const script::Call read{
+      .at = {}, .f = "read", .key = std::string(probe_key), .timeout = run_.service_bound / 2, .recorded = false};
+  return try_at_each_node(read, nullptr, [](const checker::Event& end) {
+           return end.type == checker::EventType::ok;
+         }).holds == true;
+}
+
 // Holds if a write succeeds at any node.
 Observation Service::try_write(std::int64_t value, const checker::Group* group, std::string_view key) const {
-  // The history has no later read of the key, so the writes can stay out of it.
+  // No client reads the key later, so the write need not be an operation of the history.
   script::Call call{.at = {},
                     .f = "write",
                     .key = std::string(key),

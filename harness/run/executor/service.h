@@ -16,6 +16,8 @@
 
 namespace ordeal::harness {
 
+class Auditor;
+
 class Service {
  public:
   using Time = RunContext::Time;
@@ -26,6 +28,7 @@ class Service {
 
   // service.cc
   bool accepts_writes() const { return try_write().holds == true; }
+  bool serves_reads() const;
   Observation try_write(std::int64_t value = 1, const checker::Group* group = nullptr,
                         std::string_view key = probe_key) const;
   nemesis::Nodes committed_voters() const;
@@ -36,7 +39,8 @@ class Service {
 
   // convergence.cc
   std::vector<MemberProgress> await_indexes(const nemesis::Nodes& members, Duration timeout) const;
-  std::vector<MemberProgress> await_convergence() const;  // once all faults are healed and the load has stopped
+  std::vector<MemberProgress> await_convergence(
+      Auditor& auditor) const;  // once all faults are healed and the load has stopped
 
   // final_write.cc
   // Writes to each group, and then to these keys. Call it last, because a write may free a stuck follower. `unhealed`
@@ -50,12 +54,10 @@ class Service {
   bool can_write_to(const checker::Group& group) const;
   StepOutcome diagnose_clients(Duration bound) const;
 
-  std::vector<MemberProgress> await_local_reads(const nemesis::Nodes& members, Duration timeout) const;
   std::vector<MemberProgress> await_members(Duration timeout, const std::function<Observation()>& write,
                                             const std::function<std::vector<MemberProgress>()>& compare) const;
-  std::vector<MemberProgress> await_group_under_test() const;
+  std::vector<MemberProgress> await_group_under_test(Auditor& auditor) const;
   std::vector<MemberProgress> await_other_groups() const;
-  bool reports_state_hash(const nemesis::Node& node) const;
 
   Observation try_read(std::int64_t value, const checker::Group* group, std::string_view key) const;
   bool write_and_read(const checker::Group* group, std::span<const std::string> keys, FinalWrites& writes) const;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checker/audit/events.h"
 #include "checker/watch/reported_changes.h"
 #include "harness/spec/script/reserved_keys.h"
 #include "workloads/workload.h"
@@ -53,6 +54,9 @@ std::string_view AcknowledgedWrites::lenient_check_of(const Event& event) const 
 }
 
 void AcknowledgedWrites::observe(const Event& event) {
+  if (const auto audit = checker::audit_of(event); audit && audit->purpose == checker::Audit::Purpose::rebuilt) {
+    for (const checker::KeyState& one : audit->replicas.front().keys) registers_[one.key] = {{one.value, event.index}};
+  }
   if (event.process == checker::nemesis_process || checker::only_observes(event.f)) return;
   if (event.type == EventType::ok && event.key) keys_.insert(*event.key);
   if (event.f == "write" && event.key && event.type != EventType::invoke) {

@@ -45,7 +45,7 @@ class ClientLoad final : public RunLoad {
            scheduler_.now() < deadline) {
       scheduler_.sleep(10ms);
       if (scheduler_.now() < next_write || load_->counts().ok == 0) continue;
-      if (run_.executor->service().accepts_writes()) break;
+      if (run_.executor->accepts_writes()) break;
       next_write = scheduler_.now() + 250ms;
     }
     load_->stop();
@@ -83,7 +83,7 @@ class ClientLoad final : public RunLoad {
 
   void compare_members() {
     run_.show("convergence", 0, 0);
-    const std::vector<MemberProgress> members = run_.executor->service().await_convergence();
+    const std::vector<MemberProgress> members = run_.executor->await_convergence();
     if (!continues()) return;  // the wait was cut short
     for (const MemberProgress& member : members) session_.recorder().record(to_event(member));
   }

@@ -176,28 +176,19 @@ struct FakeNodes final : nemesis::InertCluster, nemesis::Injector, nemesis::Cont
     std::erase_if(progress.waiting, [&](const WaitingClient& client) { return !at.contains(client.node); });
   }
   LoadProgress load_progress() const override { return progress; }
-  const StepKeys& keys() const override { return step_keys; }
-  const WriteLog& writes() const override { return write_log; }
-  void record_write(const Node&, const std::string& key, const checker::Value& value) override { values[key] = value; }
-  std::future<KeyReading> read(const Node& node, const std::string& key) override {
-    std::promise<KeyReading> response;
-    response.set_value({{.type = checker::EventType::ok, .f = "read", .key = key, .value = values[key], .node = node},
-                        revisions[key]});
+  std::future<checker::Replica> read_replica(const Node& node, const std::vector<std::string>& keys, bool) override {
+    checker::Replica replica{node};
+    for (const std::string& key : keys) replica.keys.push_back({key, local_values[node]});
+    std::promise<checker::Replica> response;
+    response.set_value(replica);
     return response.get_future();
   }
-  LocalReads read_locally(const nemesis::Nodes& asked) override {
-    LocalReads reads{{"x"}};
-    for (const Node& node : asked) reads.outcomes[node] = {{checker::EventType::ok, local_values[node], ""}};
-    return reads;
-  }
+  std::vector<std::string> other_keys() const override { return workload_keys; }
 
-  std::map<Node, checker::Value> local_values;
+  std::map<Node, checker::Value> local_values;  // of every key
+  std::vector<std::string> workload_keys;
   std::function<void()> on_write = [] {};
   LoadProgress progress;
-  StepKeys step_keys;
-  WriteLog write_log;
-  std::map<std::string, checker::Value> values;
-  std::map<std::string, Revisions> revisions;
   nemesis::Nodes rejecting;  // every request
   std::optional<Node> elected;
   nemesis::Nodes down;

@@ -365,7 +365,8 @@ bool Case::is_supported(const Capabilities& capabilities) const {
          has(recovery, Capability::recover_quorum) && has(moves, Capability::move_member) &&
          has(upgrades, FaultSpec{nemesis::UpgradeSpec{}}) && has(leases, LoadNeed{workloads::LeaseSpec()}) &&
          meets(leases, knows_operations) && meets(step_down, target.steps_down_within && reports(target, "role")) &&
-         meets(peers, target.nodes.most >= 3) &&
+         meets(peers, target.nodes.most >= 3) && has(stops, FaultSpec{nemesis::StopSpec{}}) &&
+         meets(stops, target.stops_within.has_value()) &&
          meets(moves, max_spares(target, std::max(3, target.nodes.least)) >= 2) &&
          meets(five_nodes, target.roles.empty() && target.nodes.least <= 4 && target.nodes.most >= 5);
 }

@@ -37,7 +37,8 @@ struct Case {
     moves = 1024,
     upgrades = 2048,
     step_down = 4096,
-    leases = 8192
+    leases = 8192,
+    stops = 16384
   };
 
   std::string_view name;

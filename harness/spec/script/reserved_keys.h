@@ -2,6 +2,8 @@
 
 #pragma once
 
+#include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace ordeal::harness {
@@ -13,6 +15,13 @@ inline constexpr std::string_view step_register_prefix = "scenario-register.";
 inline constexpr std::string_view step_counter_prefix = "scenario-counter.";
 // Written to find out whether the cluster serves. The history has no operation on it.
 inline constexpr std::string_view probe_key = "ordeal-probe";
+
+// Written by the auditor, and left alone by all clients.
+inline constexpr std::string_view audit_key_prefix = "audit-";
+
+inline std::string bulk_key(std::uint64_t number) {
+  return std::string(step_register_prefix) + "bulk-" + std::to_string(number);
+}
 
 // The prefix may follow another one, which places the key in the group under test.
 inline bool has_prefix(std::string_view key, std::string_view prefix) {
@@ -26,7 +35,7 @@ inline std::string_view check_of_step_key(std::string_view key) {
 }
 
 inline bool is_reserved_key(std::string_view key) {
-  return has_prefix(key, key_marker) || has_prefix(key, probe_key);
+  return has_prefix(key, key_marker) || has_prefix(key, probe_key) || has_prefix(key, audit_key_prefix);
 }
 
 }  // namespace ordeal::harness

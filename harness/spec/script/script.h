@@ -254,10 +254,10 @@ struct Assert {
   bool operator==(const Assert&) const = default;
 };
 
-// Reads a sample of the steps' keys and the member list at each of the nodes, and compares them with the last baseline.
+// Audits the nodes with linearizable reads, and expects the members of the last baseline.
 struct CompareState {
   Names nodes;
-  bool is_baseline = false;  // only saves what it reads
+  bool is_baseline = false;  // `save-state`
   bool operator==(const CompareState&) const = default;
 };
 

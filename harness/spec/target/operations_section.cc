@@ -32,6 +32,7 @@ void describe_backup(Keys& keys, BackupSpec& backup) {
            "Requests that make a node's backup appear as the file or directory `${backup}`", {.required = true});
   keys.add("may-lag", backup.may_lag, a_boolean(),
            "Whether a backup may lack writes that were acknowledged before it began");
+  keys.add("atomic", backup.is_atomic, a_boolean(), "Whether a backup holds all keys as they were at one moment");
   keys.add("restore", backup.restore,
            a_section<RebuildSpec>([](Keys& inner, RebuildSpec& restore) { describe_rebuild(inner, restore, allowed); }),
            "How empty nodes become a cluster with the contents of `${backup}`; it has the keys of `recover`",

@@ -25,7 +25,8 @@ struct RebuildSpec {
 
 struct BackupSpec {
   std::vector<SetupStep> save{};
-  bool may_lag = false;  // it may lack writes that were acknowledged before it began
+  bool is_atomic = true;  // false: each key may be from another moment of the backup
+  bool may_lag = false;   // it may lack writes that were acknowledged before it began
   RebuildSpec restore{};
   bool operator==(const BackupSpec&) const = default;
 };

@@ -15,6 +15,15 @@ namespace {
 const char* operation_title(const RunFailure& failure) {
   static const std::map<std::string_view, const char*> titles{
       {"step-down/late", "A leader that is cut off from its majority does not step down in time"},
+      {"audit/missing-write", "A replica lacks an acknowledged write"},
+      {"audit/deleted-key-returns", "A replica holds a deleted key"},
+      {"audit/wrong-members", "A replica lists the wrong members"},
+      {"audit/revision-changes", "The revision of a key changes without a write"},
+      {"audit/revision-goes-back", "The revision goes back"},
+      {"audit/restore-changes-state", "A restored cluster has the wrong data"},
+      {"audit/restore-leaves-other-members", "A restored cluster has the wrong members"},
+      {"audit/recover-changes-state", "A recovered cluster has the wrong data"},
+      {"audit/recover-leaves-other-members", "A recovered cluster has the wrong members"},
       {"steps/restore-fails", "A backup cannot be restored"},
       {"steps/restore-changes-state", "A restored cluster has the wrong data"},
       {"steps/restore-leaves-other-members", "A restored cluster has the wrong members"},
@@ -46,7 +55,7 @@ BrokenGuarantee guarantee_by_anomaly(const RunFailure& failure) {
   if (failure.kind == FailureKind::crash) return own("A node crashes", 0);
   if (failure.kind == FailureKind::alarm) return own("A node reports an error", 0);
   if (failure.kind == FailureKind::outage) return {"outage", "", "The cluster does not serve or converge", 0};
-  if (failure.kind == FailureKind::states_differ || is_any({"states-differ"}))
+  if (failure.kind == FailureKind::states_differ || is_any({"states-differ", "replicas-differ"}))
     return {"divergence", "", "Replicas diverge", 3};
   if (failure.is_of(CheckKind::status)) return own("A node reports an impossible status", 2);
   if (is_any({lost_write_anomaly, "lost"})) return {"lost-write", "", "An acknowledged write is lost", 5};

@@ -144,6 +144,19 @@ void roll_versions(ClusterModel& model) {
   }
 }
 
+// A shutdown may wait for a peer that is gone, or for requests in flight.
+void stop_nodes(ClusterModel& model) {
+  for (int left = 3; left > 0; --left) {
+    write_in_background(model, 500ms);
+    if (model.largest_minority() > 0 && model.one_in(2)) model.take_out({model.random.one_of(model.followers())});
+    model.absences.push_back(
+        model.fail(model.one_in(3) ? model.present() : Names{model.pick(model.present())}, Failure::stop));
+    model.heal_everything();
+    model.await_leader();
+    model.require_catch_up();
+  }
+}
+
 void change_members_with_one_down(ClusterModel& model) {
   const std::string down = model.random.one_of(model.followers());
   model.absences.push_back(model.fail({down}, Failure::kill));
@@ -226,6 +239,7 @@ constexpr OperationCase operation_cases[]{
      {.nodes = 4}},
     {{"upgrades", Case::upgrades}, roll_versions, {}},
     {{"stepping down", Case::step_down | Case::peers}, cut_off_leader, {}},
+    {{"stopped nodes", Case::stops}, stop_nodes, {}},
     {{"transfers under writes", Case::transfer | Case::peers}, transfer_under_writes, {}},
 };
 

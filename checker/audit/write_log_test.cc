@@ -1,4 +1,5 @@
-#include "harness/run/executor/write_log.h"
+#include "checker/audit/write_log.h"
+#include "checker/audit/rebuilt_state.h"
 
 #include <gmock/gmock.h>
 
@@ -7,38 +8,43 @@
 #include <random>
 #include <set>
 
-namespace ordeal::harness {
+namespace ordeal::checker {
 namespace {
 
 struct TimedWrite {
   std::string key;
   std::int64_t value;
   int from, to;  // seconds
-  checker::EventType type = checker::EventType::ok;
+  EventType type = EventType::ok;
 };
 
-std::string contradiction_of(const std::vector<TimedWrite>& writes, const RegisterValues& values,
-                             const WriteLog::Source& source = {}) {
-  WriteLog log;
+WriteLog log_of(const std::vector<TimedWrite>& writes) {
+  History events;
   for (const TimedWrite& write : writes) {
-    const auto event = [&](checker::EventType type, int time) {
-      return checker::Event{
-          .time = std::chrono::seconds(time), .type = type, .f = "write", .key = write.key, .value = write.value};
-    };
-    log.observe(event(checker::EventType::invoke, write.from));
-    log.observe(event(write.type, write.to));
+    for (const auto& [type, time] : {std::pair(EventType::invoke, write.from), std::pair(write.type, write.to)})
+      events.push_back({0, std::chrono::seconds(time), &write - writes.data(), type, "write", write.key, write.value});
   }
-  return log.contradiction(values, source).value_or("none");
+  std::ranges::stable_sort(events, {}, &Event::time);
+  WriteLog log;
+  for (const char* key : {"x", "y"}) {
+    for (const EventType type : {EventType::invoke, EventType::fail}) log.observe({.type = type, .f = "write", .key = key, .value = -1});
+  }
+  for (const Event& event : events) log.observe(event);
+  return log;
+}
+
+std::string contradiction_of(const std::vector<TimedWrite>& writes, const std::vector<KeyState>& values, const StateSource& source = {}) {
+  return wrong_state(log_of(writes), values, source).value_or(WrongState{"none", {}, {}}).sentence;
 }
 
 TEST(WriteLog, AcceptsOnlyAStateThatItsSourceCanHaveSeen) {
   using namespace std::chrono_literals;
-  using enum checker::EventType;
+  using enum EventType;
   const std::vector<TimedWrite> writes{{"x", 1, 0, 1}, {"y", 2, 2, 3},       {"x", 3, 4, 5},
                                        {"y", 4, 6, 7}, {"x", 5, 8, 9, info}, {"y", 6, 10, 11, fail}};
   const struct {
-    RegisterValues values;
-    WriteLog::Source source;
+    std::vector<KeyState> values;
+    StateSource source;
     std::string says;
   } cases[] = {
       {{{"x", {}}, {"y", {}}}, {}, "none"},
@@ -50,10 +56,20 @@ TEST(WriteLog, AcceptsOnlyAStateThatItsSourceCanHaveSeen) {
       {{{"x", 5}, {"y", 4}}, {.from = 20s}, "none"},
       {{{"x", 2}}, {}, "unexpected value: key x holds 2"},
       {{{"y", 6}}, {}, "unexpected value: key y holds 6"},
-      {{{"x", 1}, {"y", 6}}, {.has_uncommitted_writes = true}, "none"},
+      {{{"x", 1}, {"y", 6}}, {.others = WriteLog::Unacknowledged::unordered}, "none"},
   };
   for (const auto& one : cases)
     EXPECT_THAT(contradiction_of(writes, one.values, one.source), ::testing::StartsWith(one.says));
+}
+
+TEST(WriteLog, StillKnowsThatAForgottenValueIsOutdated) {
+  using namespace std::chrono_literals;
+  WriteLog log = log_of({{"x", 1, 0, 1}, {"x", 2, 2, 3}, {"x", 3, 4, 5}, {"x", 4, 6, 7, EventType::info}});
+  log.forget_replaced_before(4s);
+  for (const auto& [value, until] : {std::pair<int, WriteLog::Time>{1, 3s}, {2, 5s}, {3, WriteLog::Time::max()}, {4, WriteLog::Time::max()}}) {
+    EXPECT_EQ(log.window_of("x", value).value().until(), until) << value;
+    EXPECT_EQ(log.is_current("x", value, 8s), value > 2) << value;
+  }
 }
 
 // The reference: the states after each prefix of each order that respects real time.
@@ -75,7 +91,7 @@ std::set<std::pair<std::int64_t, std::int64_t>> reachable_states(const std::vect
 
 TEST(WriteLog, AgreesWithATrialOfAllOrders) {
   std::mt19937 random(1);
-  const auto value_of = [](std::int64_t number) { return number == 0 ? checker::Value() : checker::Value(number); };
+  const auto value_of = [](std::int64_t number) { return number == 0 ? Value() : Value(number); };
   for (int round = 0; round < 200; ++round) {
     std::vector<TimedWrite> writes;
     for (std::int64_t value = 1; value <= 5; ++value) {
@@ -91,4 +107,4 @@ TEST(WriteLog, AgreesWithATrialOfAllOrders) {
 }
 
 }  // namespace
-}  // namespace ordeal::harness
+}  // namespace ordeal::checker
