@@ -67,6 +67,7 @@ nav:
       - results/raft-libraries.md
       - results/other-systems.md
       - results/mutation-score.md
+      - results/damage.md
       - results/crash-images.md
       - results/diagnosis.md
       - results/shrinking.md

@@ -27,7 +27,9 @@ struct AuditedRun {
     add({.process = process, .type = EventType::invoke, .f = f, .key = key, .value = f == "read" ? Value() : value});
     add({.process = process++, .type = type, .f = f, .key = key, .value = value});
   }
-  void write(const std::string& key, const Value& value, EventType type = EventType::ok) { operation("write", key, value, type); }
+  void write(const std::string& key, const Value& value, EventType type = EventType::ok) {
+    operation("write", key, value, type);
+  }
   void audit(std::vector<Replica> replicas, Audit how = {.is_local = true}) {
     how.began = now += 1ms;
     how.replicas = std::move(replicas);
@@ -40,7 +42,8 @@ struct AuditedRun {
     audit(replicas, how);
     write("marker", 99);
     now += 10s;
-    for (Replica& replica : replicas) replica.keys.insert(replica.keys.begin(), {"marker", applies_marker ? Value(99) : Value()});
+    for (Replica& replica : replicas)
+      replica.keys.insert(replica.keys.begin(), {"marker", applies_marker ? Value(99) : Value()});
     audit(replicas, how);
   }
   void act(OperatorAction action, const std::function<void()>& meanwhile = [] {}) {
@@ -81,7 +84,8 @@ void expect_anomalies(const std::vector<AuditCase>& cases) {
     run.write("x", 1), run.write("x", 2), run.write("y", 3), run.write("y", {});
     one.then(run);
     EXPECT_EQ(run.anomalies(), one.anomalies) << one.about;
-    EXPECT_EQ(run.checked().finding(run.history).verdict, one.anomalies.empty() ? Verdict::valid : Verdict::invalid) << one.about;
+    EXPECT_EQ(run.checked().finding(run.history).verdict, one.anomalies.empty() ? Verdict::valid : Verdict::invalid)
+        << one.about;
   }
 }
 
@@ -97,27 +101,49 @@ TEST(AuditCheck, BlamesAReplicaOnlyForWhatNeitherLagNorAWriteInFlightExplains) {
       {"a text that stays", [](Run& run) { run.wait_for({{"n2", {{"x", "starting"}}}}); }, {"unknown value"}},
       {"lag", [](Run& run) { run.wait_for({{"n2", {{"x", 1}}}}, {.is_local = true}, false); }, {}},
       {"a gap that nobody waited for", [](Run& run) { run.audit({{"n2", {{"y", 3}, {"x", 1}}}}); }, {}},
-      {"an indeterminate write", [](Run& run) { run.write("x", 4, EventType::info), run.write("x", 5), run.wait_for({{"n2", {{"x", 4}}}}); }, {}},
-      {"a failed write that is rolled back", [](Run& run) { run.write("x", 4, EventType::fail), run.audit({{"n2", {{"x", 4}}}}); }, {}},
-      {"a failed write that stays", [](Run& run) { run.write("x", 4, EventType::fail), run.wait_for({{"n2", {{"x", 4}}}}); }, {"unknown value"}},
-      {"a key that is also incremented", [](Run& run) { run.operation("increment", "x", 1), run.wait_for({{"n2", {{"x", 3}}}}); }, {}},
-      {"a stale read of a step", [](Run& run) { run.audit({{"n2", {{"x", 1}}}}, {.purpose = Audit::Purpose::comparison}); }, {"stale read"}},
-      {"a loss that a step finds", [](Run& run) { run.wait_for({{"n2", {{"x", 1}}}}, {.purpose = Audit::Purpose::comparison}); }, {"missing write"}},
+      {"an indeterminate write",
+       [](Run& run) { run.write("x", 4, EventType::info), run.write("x", 5), run.wait_for({{"n2", {{"x", 4}}}}); },
+       {}},
+      {"a failed write that is rolled back",
+       [](Run& run) { run.write("x", 4, EventType::fail), run.audit({{"n2", {{"x", 4}}}}); },
+       {}},
+      {"a failed write that stays",
+       [](Run& run) { run.write("x", 4, EventType::fail), run.wait_for({{"n2", {{"x", 4}}}}); },
+       {"unknown value"}},
+      {"a key that is also incremented",
+       [](Run& run) { run.operation("increment", "x", 1), run.wait_for({{"n2", {{"x", 3}}}}); },
+       {}},
+      {"a stale read of a step",
+       [](Run& run) { run.audit({{"n2", {{"x", 1}}}}, {.purpose = Audit::Purpose::comparison}); },
+       {"stale read"}},
+      {"a loss that a step finds",
+       [](Run& run) { run.wait_for({{"n2", {{"x", 1}}}}, {.purpose = Audit::Purpose::comparison}); },
+       {"missing write"}},
   });
 }
 
 TEST(AuditCheck, ComparesReplicasWhereItCannotFollowTheWrites) {
   using Run = AuditedRun;
-  const auto lists = [](const char* one, const char* other) { return std::vector<Replica>{{.node = "n1", .members = one}, {.node = "n2", .members = other}}; };
+  const auto lists = [](const char* one, const char* other) {
+    return std::vector<Replica>{{.node = "n1", .members = one}, {.node = "n2", .members = other}};
+  };
   expect_anomalies({
       {"equal values", [](Run& run) { run.wait_for({{"n1", {{"q", 1}}}, {"n2", {{"q", 1}}}}); }, {}},
-      {"different values", [](Run& run) { run.wait_for({{"n1", {{"q", 1}}}, {"n2", {{"q", 2}}}}); }, {"replicas differ"}},
+      {"different values",
+       [](Run& run) { run.wait_for({{"n1", {{"q", 1}}}, {"n2", {{"q", 2}}}}); },
+       {"replicas differ"}},
       {"lag", [](Run& run) { run.wait_for({{"n1", {{"q", 1}}}, {"n2", {{"q", 2}}}}, {.is_local = true}, false); }, {}},
-      {"an older write wins everywhere", [](Run& run) { run.options.is_linearizable = false, run.wait_for({{"n1", {{"x", 1}}}, {"n2", {{"x", 1}}}}); }, {}},
-      {"an older write wins at one node", [](Run& run) { run.options.is_linearizable = false, run.wait_for({{"n1", {{"x", 2}}}, {"n2", {{"x", 1}}}}); }, {"replicas differ"}},
+      {"an older write wins everywhere",
+       [](Run& run) { run.options.is_linearizable = false, run.wait_for({{"n1", {{"x", 1}}}, {"n2", {{"x", 1}}}}); },
+       {}},
+      {"an older write wins at one node",
+       [](Run& run) { run.options.is_linearizable = false, run.wait_for({{"n1", {{"x", 2}}}, {"n2", {{"x", 1}}}}); },
+       {"replicas differ"}},
       {"equal members", [&](Run& run) { run.wait_for(lists("n1, n2", "n1, n2")); }, {}},
       {"different members", [&](Run& run) { run.wait_for(lists("n1, n2", "n2")); }, {"wrong members"}},
-      {"unexpected members", [&](Run& run) { run.wait_for(lists("n1, n2", "n1, n2"), {.expected_members = "n1, n2, n3"}); }, {"wrong members"}},
+      {"unexpected members",
+       [&](Run& run) { run.wait_for(lists("n1, n2", "n1, n2"), {.expected_members = "n1, n2, n3"}); },
+       {"wrong members"}},
   });
 }
 
@@ -130,11 +156,17 @@ TEST(AuditCheck, RequiresRevisionsToStayAndToGrow) {
   expect_anomalies({
       {"nothing", after([&](Run& run) { run.audit({{"n2", {{"x", 2, 5, 6, 2}}, "", 50}}, step); }), {}},
       {"a key's version", after([](Run& run) { run.audit({{"n2", {{"x", 2, 5, 6, 3}}}}); }), {"revision changes"}},
-      {"the store's revision", after([&](Run& run) { run.audit({{"n2", {{"x", 2, 5, 6, 2}}, "", 49}}, step); }), {"revision goes back"}},
+      {"the store's revision",
+       after([&](Run& run) { run.audit({{"n2", {{"x", 2, 5, 6, 2}}, "", 49}}, step); }),
+       {"revision goes back"}},
       {"a lagging revision", after([](Run& run) { run.audit({{"n2", {{"x", 2, 5, 6, 2}}, "", 49}}); }), {}},
       {"a new write", after([](Run& run) { run.write("x", 4), run.audit({{"n2", {{"x", 4, 5, 51, 3}}}}); }), {}},
-      {"the same value again", after([](Run& run) { run.write("x", 2), run.audit({{"n2", {{"x", 2, 5, 6, 2}}}}); }), {}},
-      {"a new key with an old revision", after([](Run& run) { run.write("z", 4), run.audit({{"n2", {{"z", 4, 50, 50, 1}}}}); }), {"revision goes back"}},
+      {"the same value again",
+       after([](Run& run) { run.write("x", 2), run.audit({{"n2", {{"x", 2, 5, 6, 2}}}}); }),
+       {}},
+      {"a new key with an old revision",
+       after([](Run& run) { run.write("z", 4), run.audit({{"n2", {{"z", 4, 50, 50, 1}}}}); }),
+       {"revision goes back"}},
   });
 }
 
@@ -152,7 +184,8 @@ TEST(AuditCheck, RequiresOfANewClusterWhatItsSourceHeld) {
   };
   const auto recovered = [](const OperatorAction& action) {
     return [=](Run& run) {
-      run.act(action, [&] { run.audit({{"n1", {{"y", 3}}}}, {.purpose = Audit::Purpose::survivor, .is_local = true}); });
+      run.act(action,
+              [&] { run.audit({{"n1", {{"y", 3}}}}, {.purpose = Audit::Purpose::survivor, .is_local = true}); });
       run.rebuilt({{"x", 1}, {"y", {}}});
     };
   };
@@ -168,14 +201,17 @@ TEST(AuditCheck, RequiresOfANewClusterWhatItsSourceHeld) {
       {"two moments of a fuzzy backup", restored({{"x", 2}, {"z", 5}}, false), {}},
       {"an earlier state of a fuzzy backup", restored({{"x", 1}}, false), wrong},
       {"a survivor that crashed", recovered({.kind = "recover"}), {}},
-      {"a survivor that had applied more", recovered({.kind = "recover", .stopped_gracefully = true}), {"recover changes state"}},
+      {"a survivor that had applied more",
+       recovered({.kind = "recover", .stopped_gracefully = true}),
+       {"recover changes state"}},
       {"the only voter", recovered({.kind = "recover", .was_sole_voter = true}), {"recover changes state"}},
   });
 }
 
 TEST(AuditCheck, ShowsTheMissedWriteAndBothReadsAsItsWitness) {
   AuditedRun run;
-  run.add(to_event(Probe{{.time = run.now, .f = "write", .key = "audit-1", .value = 1, .node = "n1"}, {.type = EventType::ok}}));
+  run.add(to_event(
+      Probe{{.time = run.now, .f = "write", .key = "audit-1", .value = 1, .node = "n1"}, {.type = EventType::ok}}));
   run.wait_for({{"n2", {{"audit-1", {}}}}}, {.is_local = true, .process = 7});
   const Finding finding = run.checked().finding(run.history);
   EXPECT_THAT(finding.summary, HasSubstr("n2 lacks key audit-1, although the write of 1 was acknowledged at 0.001 s"));
@@ -195,7 +231,14 @@ TEST(AuditCheck, NamesTheNodesWhoseOwnStateItHasNotSeen) {
 }
 
 TEST(AuditEvents, AreReadAsTheyWereWritten) {
-  const Audit audit{Audit::Purpose::new_cluster, true, 7, 1s, 2s, 3s, "n1", {{"n1", {{"x", 1, 2, 3, 4}, {"y", ""}}, "timeout", 9, "n1", true}}};
+  const Audit audit{Audit::Purpose::new_cluster,
+                    true,
+                    7,
+                    1s,
+                    2s,
+                    3s,
+                    "n1",
+                    {{"n1", {{"x", 1, 2, 3, 4}, {"y", ""}}, "timeout", 9, "n1", true}}};
   EXPECT_EQ(audit_of(to_event(audit)), audit);
   const OperatorAction action{"recover", 3, {"n2"}, true, true, "a note", true, true, true};
   EXPECT_EQ(operator_action_of(to_event(action)), action);
@@ -203,7 +246,8 @@ TEST(AuditEvents, AreReadAsTheyWereWritten) {
 
 TEST(Eras, BeginWithTheRealWritesOfTheRestoredValues) {
   const Check check(run_check("linearizable"));
-  for (const auto& [before, after, verdict] : {std::tuple{2, 1, Verdict::valid}, {2, 2, Verdict::invalid}, {1, 1, Verdict::invalid}}) {
+  for (const auto& [before, after, verdict] :
+       {std::tuple{2, 1, Verdict::valid}, {2, 2, Verdict::invalid}, {1, 1, Verdict::invalid}}) {
     AuditedRun run;
     run.write("x", 1), run.write("x", 2), run.operation("read", "x", before);
     run.rebuilt({{"x", 1}});

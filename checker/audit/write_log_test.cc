@@ -27,13 +27,15 @@ WriteLog log_of(const std::vector<TimedWrite>& writes) {
   std::ranges::stable_sort(events, {}, &Event::time);
   WriteLog log;
   for (const char* key : {"x", "y"}) {
-    for (const EventType type : {EventType::invoke, EventType::fail}) log.observe({.type = type, .f = "write", .key = key, .value = -1});
+    for (const EventType type : {EventType::invoke, EventType::fail})
+      log.observe({.type = type, .f = "write", .key = key, .value = -1});
   }
   for (const Event& event : events) log.observe(event);
   return log;
 }
 
-std::string contradiction_of(const std::vector<TimedWrite>& writes, const std::vector<KeyState>& values, const StateSource& source = {}) {
+std::string contradiction_of(const std::vector<TimedWrite>& writes, const std::vector<KeyState>& values,
+                             const StateSource& source = {}) {
   return wrong_state(log_of(writes), values, source).value_or(WrongState{"none", {}, {}}).sentence;
 }
 
@@ -66,7 +68,8 @@ TEST(WriteLog, StillKnowsThatAForgottenValueIsOutdated) {
   using namespace std::chrono_literals;
   WriteLog log = log_of({{"x", 1, 0, 1}, {"x", 2, 2, 3}, {"x", 3, 4, 5}, {"x", 4, 6, 7, EventType::info}});
   log.forget_replaced_before(4s);
-  for (const auto& [value, until] : {std::pair<int, WriteLog::Time>{1, 3s}, {2, 5s}, {3, WriteLog::Time::max()}, {4, WriteLog::Time::max()}}) {
+  for (const auto& [value, until] :
+       {std::pair<int, WriteLog::Time>{1, 3s}, {2, 5s}, {3, WriteLog::Time::max()}, {4, WriteLog::Time::max()}}) {
     EXPECT_EQ(log.window_of("x", value).value().until(), until) << value;
     EXPECT_EQ(log.is_current("x", value, 8s), value > 2) << value;
   }

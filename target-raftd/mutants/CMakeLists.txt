@@ -29,6 +29,15 @@ foreach(patch ${patches})
   endif()
 endforeach()
 
+# It damages its state on request, so it is no part of the mutation score.
+set(damage_patch ${CMAKE_CURRENT_SOURCE_DIR}/damage/damage.patch)
+ordeal_mutant(${damage_patch} raftd raftd-damage)
+if(ORDEAL_TESTS AND has_simulator)
+  set_target_properties(raftd-damage PROPERTIES EXCLUDE_FROM_ALL OFF)
+  script_test(Damage.IsNoticed damage/score.py --bin $<TARGET_FILE_DIR:ordeal> --generators random storm --seeds 1
+              --goal 100 restart-lose restart-wipe election-alter election-resurrect PROPERTIES LABELS cluster COST 100)
+endif()
+
 if(ORDEAL_TESTS)
   # Only the full tier compiles all mutants. This test finds a stale patch without a build.
   add_test(NAME Mutants.EveryPatchApplies COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/apply --check ${patches})
