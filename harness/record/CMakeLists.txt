@@ -38,6 +38,7 @@ harness_library(record
 ordeal_test(harness_record_test PART_OF harness_test
   SOURCES
     directory/archive_test.cc directory/compact_directory_test.cc directory/exchanges_file_test.cc
+    directory/sparse_file_test.cc
     directory/injected_schedule_test.cc directory/run_directory_test.cc directory/store_files_test.cc
     events/operation_window_test.cc events/operations_test.cc events/reason_for_end_test.cc
     events/recorded_losses_test.cc events/recorder_test.cc events/run_events_test.cc events/snapshots_seen_test.cc
