@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 
 #include "checker/phrases.h"
 #include "checker/status/affected.h"
@@ -22,6 +23,15 @@ double lease_seconds(std::chrono::nanoseconds time) {
 
 }  // namespace
 
+std::chrono::nanoseconds lease_ttl(const Value& grant) {
+  const Value* field = grant.find("ttl");
+  const std::string text = field == nullptr ? "" : unquoted(*field);
+  double seconds = 0;
+  const bool is_number =
+      std::from_chars(text.data(), text.data() + text.size(), seconds).ptr == text.data() + text.size();
+  return is_number && seconds > 0 && seconds < 1e9 ? std::chrono::round<std::chrono::nanoseconds>(seconds * 1s) : 0ns;
+}
+
 void LeaseCheck::observe_fault(const Event& event) {
   const std::optional<Affected> fault = affected_by(event);
   const std::optional<LeaderClaim> claim = leader_claim_of(event);
@@ -39,7 +49,7 @@ void LeaseCheck::observe_fault(const Event& event) {
 void LeaseCheck::observe(const Event& event) {
   if (event.process == nemesis_process) return observe_fault(event);
   if (!event.key) return;
-  if (event.type == EventType::invoke) open_[event.process] = {{event.index}, event.time};
+  if (event.type == EventType::invoke) open_[event.process] = {{event.index}, event.time, {}, lease_ttl(event.value)};
   const auto open = open_.find(event.process);
   if (open == open_.end()) return;
   Call call = open->second;
@@ -47,7 +57,7 @@ void LeaseCheck::observe(const Event& event) {
   call.completed = event.time;
   if (event.type != EventType::invoke) open_.erase(open);
   if (event.f == "grant" && event.type == EventType::ok)
-    leases_[*event.key] = {1s * event.value.integer_at("ttl").value_or(0), call, call};
+    leases_[*event.key] = {event.value.find("ttl") ? lease_ttl(event.value) : call.requested_ttl, call, call};
 
   const auto found = leases_.find(*event.key);
   if (found == leases_.end() || call.place.call < found->second.grant.place.completion) return;
@@ -81,7 +91,7 @@ void LeaseCheck::complete(const Event& event, const Call& call, Lease& lease) {
     if (call.invoked > lease.renewal.invoked) lease.renewal = call;
     return check_lifetime(key, lease);
   }
-  if (!active_faults_.empty() || lease.open_renewals > 0) return;
+  if (!active_faults_.empty() || lease.open_renewals > 0 || lease.ttl == 0s) return;
   if (!lease.unused || lease.unused->invoked < disturbances_.back()) lease.unused = call;
   if (const Time unused = call.invoked - lease.unused->completed; unused > 2 * lease.ttl + grace) {
     add({never_expired,
@@ -133,6 +143,10 @@ NamedViolations LeaseCheck::anomalies() const {
 Finding LeaseCheck::finding(const History& history) const {
   const std::vector<Violation> violations = standing();
   if (violations.empty()) {
+    for (const auto& [key, lease] : leases_) {
+      if (lease.ttl == 0s)
+        return {"lease", Verdict::unknown, fmt::format("key {}: the grant has no `ttl`, in seconds above 0", key)};
+    }
     const auto expired = std::ranges::count_if(leases_, [](const auto& one) { return one.second.has_expired; });
     if (expired == 0) return {"lease", Verdict::not_exercised, "no lease was seen to expire; let the run last longer"};
     return {"lease", Verdict::valid,

@@ -31,6 +31,9 @@
 
 namespace ordeal::checker {
 
+// The `ttl` of a grant's value, which is in seconds and may be quoted. 0: it is missing, or no plausible duration.
+std::chrono::nanoseconds lease_ttl(const Value& grant);
+
 class LeaseCheck final : public ObjectCheck {
  public:
   static constexpr std::chrono::seconds grace{8};
@@ -47,9 +50,10 @@ class LeaseCheck final : public ObjectCheck {
   struct Call {
     OperationPlace place{};
     Time invoked{0}, completed{0};
+    Time requested_ttl{0};  // of a grant
   };
   struct Lease {
-    Time ttl{0};
+    Time ttl{0};              // 0: unknown
     Call grant{}, renewal{};  // the second is the successful grant or renewal that was invoked last
     int open_renewals = 0;
     int revocations = 0;           // that may have taken effect

@@ -25,7 +25,7 @@ LeaseCall misses_key_at(double time) {
   return {"read", time, time + 0.01};
 }
 
-History lease_history(std::vector<LeaseCall> calls) {
+History lease_history(std::vector<LeaseCall> calls, const Value& grant = Map{{"lease", 7}, {"ttl", 2}}) {
   const auto time_of = [](double seconds) {
     return std::chrono::nanoseconds(static_cast<std::int64_t>(seconds * 1e9));
   };
@@ -33,7 +33,7 @@ History lease_history(std::vector<LeaseCall> calls) {
   History history;
   for (std::int64_t number = 0; const LeaseCall& call : calls) {
     ++number;
-    const Value result = call.f == "grant" ? Value(Map{{"lease", 7}, {"ttl", 2}}) : call.finds_key ? Value(1) : Value();
+    const Value result = call.f == "grant" ? grant : call.finds_key ? Value(1) : Value();
     Event begin{.time = time_of(call.from), .process = number, .f = call.f, .key = "0"};
     Event end{.time = time_of(call.to), .process = number, .type = call.type, .f = call.f, .key = "0", .value = result};
     if (call.f == "clock" || call.f == "pause") {
@@ -83,6 +83,22 @@ TEST(LeaseCheck, AKeyLastsForItsTtlAndEndsForGood) {
     SCOPED_TRACE(one.about);
     expect_finding(judged(LeaseCheck(), lease_history(one.calls)), one.verdict, one.says);
   }
+}
+
+TEST(LeaseCheck, ATtlMayHaveAFractionAndIsNeverGuessed) {
+  const auto with_ttl = [](const Value& ttl, std::vector<LeaseCall> calls) {
+    return judged(LeaseCheck(), lease_history(std::move(calls), Map{{"lease", 7}, {"ttl", ttl}}));
+  };
+  for (const Value& ttl : {Value(2.5), Value("2.5")}) {
+    expect_finding(with_ttl(ttl, {misses_key_at(3.2)}), Verdict::invalid, "a TTL of 2.5 s expired early");
+    expect_finding(with_ttl(ttl, {misses_key_at(3.5)}), Verdict::valid, "");
+  }
+  for (const Value& ttl : {Value(), Value("soon"), Value(""), Value(-1), Value(1e300)}) {
+    expect_finding(with_ttl(ttl, {finds_key_at(2), finds_key_at(60), misses_key_at(61)}), Verdict::unknown, "no `ttl`");
+  }
+  History only_requested = lease_history({misses_key_at(2)}, Map{{"lease", 7}});
+  only_requested.front().value = Map{{"ttl", 3}};
+  expect_finding(judged(LeaseCheck(), only_requested), Verdict::invalid, "a TTL of 3 s expired early");
 }
 
 }  // namespace
