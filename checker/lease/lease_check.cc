@@ -69,6 +69,20 @@ void LeaseCheck::observe(const Event& event) {
     lease.unused.reset();
   }
   if (event.type == EventType::ok) complete(event, call, lease);
+  if (event.f == "renew" && event.type == EventType::fail && event.error == "lease-expired")
+    check_denial(*event.key, call, lease);
+}
+
+// A denial does not count as the end of the lease, because a server may delete the key a little later.
+void LeaseCheck::check_denial(const std::string& key, const Call& denial, const Lease& lease) {
+  const Call& start = lease.renewal.place.completion < denial.place.call ? lease.renewal : lease.grant;
+  const Time lifetime = denial.completed - start.invoked;
+  if (lease.end || lease.revocations > 0 || lifetime + timer_resolution >= lease.ttl) return;
+  add({"denied-early",
+       fmt::format("a lease with a TTL of {:g} s was reported as expired {:.3f} s after it was {}",
+                   lease_seconds(lease.ttl), lease_seconds(lifetime),
+                   start.place == lease.grant.place ? "granted" : "renewed"),
+       key, denial, start, /*depends_on_time=*/true});
 }
 
 void LeaseCheck::complete(const Event& event, const Call& call, Lease& lease) {

@@ -7,6 +7,8 @@
 //   guaranteed       |--------------------|
 //   read: nil                      |--|          the lease expired early
 //
+// Nor may a renewal fail with the error `lease-expired` in that time.
+//
 // A lease has ended once a revocation or a read of nil has completed. No later renewal may succeed, and no later read
 // may find the key.
 //
@@ -70,6 +72,7 @@ class LeaseCheck final : public ObjectCheck {
   void observe_fault(const Event& event);
   void complete(const Event& event, const Call& call, Lease& lease);
   void check_lifetime(const std::string& key, const Lease& lease);
+  void check_denial(const std::string& key, const Call& denial, const Lease& lease);
   void add(Violation violation);
   std::vector<Violation> standing() const;
 

@@ -15,7 +15,12 @@ struct LeaseCall {
   double from, to;
   EventType type = EventType::ok;
   bool finds_key = false;
+  std::string error{};
 };
+
+LeaseCall denied_at(double time) {
+  return {"renew", time, time + 0.01, EventType::fail, false, "lease-expired"};
+}
 
 LeaseCall finds_key_at(double time) {
   return {"read", time, time + 0.01, EventType::ok, true};
@@ -36,6 +41,7 @@ History lease_history(std::vector<LeaseCall> calls, const Value& grant = Map{{"l
     const Value result = call.f == "grant" ? grant : call.finds_key ? Value(1) : Value();
     Event begin{.time = time_of(call.from), .process = number, .f = call.f, .key = "0"};
     Event end{.time = time_of(call.to), .process = number, .type = call.type, .f = call.f, .key = "0", .value = result};
+    end.error = call.error;
     if (call.f == "clock" || call.f == "pause") {
       begin = {.time = begin.time, .process = nemesis_process, .type = EventType::info, .f = call.f};
       end = begin;
@@ -74,6 +80,12 @@ TEST(LeaseCheck, AKeyLastsForItsTtlAndEndsForGood) {
       {"renewed after expiry", {misses_key_at(3), {"renew", 4, 4.1}}, invalid, "renewed after it had expired"},
       {"renewed after revocation", {{"revoke", 2, 2.1}, {"renew", 2.2, 2.3}}, invalid, "after it had been revoked"},
       {"renewed during revocation", {{"revoke", 2, 2.2}, {"renew", 2.1, 2.3}}, not_exercised, ""},
+      {"denied early", {denied_at(2)}, invalid, "reported as expired 1.010 s after it was granted"},
+      {"denied after a renewal", {{"renew", 2, 2.1}, denied_at(3.5)}, invalid, "1.510 s after it was renewed"},
+      {"denied before the key is deleted", {denied_at(3), finds_key_at(3.1), misses_key_at(3.2)}, valid, ""},
+      {"denied during a revocation", {{"revoke", 1.9, 2.2}, denied_at(2)}, not_exercised, ""},
+      {"denied under a clock fault", {{"clock", 1.5, 1.6}, denied_at(2)}, not_exercised, ""},
+      {"a renewal with another error", {{"renew", 2, 2.1, fail, false, "no-leader"}}, not_exercised, ""},
       {"back again", {misses_key_at(3), finds_key_at(4)}, invalid, "a key was read after its lease had expired"},
       {"late", {finds_key_at(2), finds_key_at(15)}, invalid, "did not expire within 13.0 s"},
       {"late after a fault", {finds_key_at(2), {"pause", 5, 6}, finds_key_at(15)}, not_exercised, ""},
