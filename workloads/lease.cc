@@ -24,9 +24,10 @@ Step step_of_grant(const Operation& grant, const std::vector<Outcome>& answers) 
   if (answers.empty()) return Operation{"grant", grant.key, grant.value};
   const Outcome& last = answers.back();
   if (last.type != ok) return Outcome{answers.size() == 1 ? fail : last.type, grant.value, last.error};
-  checker::Map lease{{"lease", answers.front().value}};
+  const auto* stated = answers.front().value.get_if<checker::List>();  // the ID, and the TTL that was granted
+  checker::Map lease{{"lease", stated ? stated->front() : answers.front().value}};
   if (answers.size() == 1) return Operation{"attach", grant.key, lease};
-  lease.emplace_back("ttl", *grant.value.find("ttl"));
+  lease.emplace_back("ttl", stated ? stated->back() : *grant.value.find("ttl"));
   return Outcome{ok, lease, ""};
 }
 

@@ -76,6 +76,7 @@ Outcome outcome_of_ok(const Operation& operation, const AdapterResponse& answer)
     const bool is_revision = answer.value && answer.value->get_if<std::int64_t>() != nullptr;
     return is_revision ? Outcome{EventType::ok, *answer.value, ""} : unknown_outcome(operation, "bad-answer");
   }
+  if (operation.f == "grant" && answer.list && answer.list->size() == 2) return {EventType::ok, *answer.list, ""};
   if (operation.f == "read" || operation.f == "dequeue" || operation.f == "grant") {
     if (!answer.value) return unknown_outcome(operation, "bad-answer");
     return {EventType::ok, *answer.value, ""};

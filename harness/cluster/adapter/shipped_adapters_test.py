@@ -164,6 +164,10 @@ class ZooKeeper(unittest.TestCase):
     def session(timeout: int = 6000) -> bytes:
         return struct.pack(">iiiqi16s", 36, 0, timeout, 9, 16, bytes(16))
 
+    def test_a_grant_states_the_timeout_that_the_server_has_chosen(self) -> None:
+        granted = outcome("zookeeper.py", {"f": "grant", "value": {"ttl": 10}}, [self.session(timeout=7500)])
+        self.assertRegex(granted, r"^ok \['7500:\w+', 7.5\]$")
+
     def test_a_renewal_succeeds_only_if_the_session_can_commit(self) -> None:
         renew = {"f": "renew", "value": {"lease": "2000:" + "00" * 24}}
         committed, expired = (struct.pack(">iiqi", 16, 1, 5, error) for error in (-103, -112))

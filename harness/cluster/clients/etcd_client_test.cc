@@ -34,6 +34,12 @@ std::string outcome_of(const Operation& operation, int status, const std::string
   return ended(etcd_outcome(operation, answered(status, body)));
 }
 
+TEST(EtcdAnswer, AGrantHasTheTtlThatEtcdStates) {
+  const Operation grant{"grant", "x", checker::Map{{"ttl", 2}}};
+  const HttpResult response = answered(200, R"({"header":{"revision":"9"},"ID":"7","TTL":"15"})");
+  EXPECT_EQ(to_string(etcd_outcome(grant, response).value), R"(["7", 15])");
+}
+
 struct ErrorCase {
   int status;
   std::string message, name;

@@ -81,7 +81,8 @@ std::optional<Value> etcd_result(const Operation& operation, const json::value& 
   if (!revision) return std::nullopt;
   if (operation.f == "read") return value_read(body, operation.key);
   if (operation.f == "grant") {
-    const auto id = string_field(body, "ID");
+    const auto id = string_field(body, "ID"), ttl = string_field(body, "TTL");
+    if (id && ttl) return checker::List{std::string(*id), history_value(*ttl)};  // it may exceed the requested TTL
     return id ? std::optional(Value(std::string(*id))) : std::nullopt;
   }
   if (operation.f == "txn") return with_values_read(operation.value, field_of(body, "responses"), value_in_range);

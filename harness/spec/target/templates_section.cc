@@ -242,7 +242,7 @@ void describe_templates(Keys& keys, ClientTemplates& templates, Protocol protoco
     const auto add = [&](const char* name, const TemplateKind& kind, std::string_view help) {
       inner.add(name, templates.leases[name], request(kind), help, {.required = true});
     };
-    add("grant", grant_kind, "Request that creates a lease of at least `${ttl}` seconds; its `value` locates the ID");
+    add("grant", grant_kind, "Request that creates a lease of `${ttl}` seconds; its `value` locates the ID");
     add("attach", attach_kind, "Request that writes a key, which is deleted when `${lease}` ends");
     add("renew", lease_kind, "Request that starts the TTL of `${lease}` again, and fails if the lease has ended");
     add("revoke", lease_kind, "Request that ends `${lease}`");
