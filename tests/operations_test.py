@@ -62,6 +62,10 @@ class Store(Operations):
                 self.build(trait)
                 self.simulate(code, test, says)
 
+    def lease_plan(self, seconds, *faults, **options):
+        workload = {"name": "lease", "ttl": 1, "keys": 3, **options}
+        return self.plan(seconds, *faults, workload=workload, rate=40, clients=3, nodes=1)
+
     def restore(self):
         return self.steps(write("a", 1), {"backup": "L"}, write("b", 2), write("c", 3), {"backup": "F"}, write("b", 4),
                           {"restore": "latest"}, {"invoke": {"at": "n2", "key": "b", "read": "linearizable"}},
@@ -124,6 +128,11 @@ class Store(Operations):
                                ("expires-early", FAILED, "a lease with a TTL of 1 s expired early"),
                                ("never-expires", FAILED, "a lease with a TTL of 1 s did not expire"),
                                ("renews-ended", FAILED, "a lease was renewed after it had")])
+
+    def test_leases_are_not_tested_with_reads_that_may_be_stale(self):
+        self.describe(consistency={"local": "sequential"})
+        for mode, code, says in ("local", 254, "allows stale reads in local mode"), ("linearizable", VALID, ""):
+            self.expect(code, "run", self.lease_plan(4, read=mode), "--deterministic", "--seed=1", says=says)
 
     def test_a_replica_that_lacks_one_key_of_a_transaction_fails_its_audit(self):
         shutil.copy(STORE.with_name("operated_adapter.py"), self.root)

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "harness/spec/plan/consistency_section.h"
 #include "harness/spec/target/protocol.h"
 
 namespace ordeal::harness {
@@ -181,6 +182,13 @@ std::string why_unsupported(const workloads::WorkloadSpec& workload, const Targe
       watch != nullptr && watch->progress + watch->crowded + watch->historic_reads > 0 &&
       target.client.kind != ClientKind::etcd_v3)
     return "workload watch: progress, crowded and historic-reads need `client: etcd-v3`; remove these keys";
+  for (const std::string& mode : read_modes_of(workload, target.client)) {
+    if (!std::holds_alternative<workloads::LeaseSpec>(workload) || !allows_stale_reads(target, mode)) continue;
+    return fmt::format(
+        "workload lease: the `consistency` of {} allows stale reads in {} mode, which cannot show when a lease has "
+        "ended; set workload.read to a linearizable mode",
+        target.name, mode);
+  }
   if (runs_natively(workload, target.client)) return "";
   for (const std::string& f : workloads::requests_of(workload)) {
     const std::string why = why_not_able(target.client, f, read_modes_of(workload, target.client).front());
