@@ -5,7 +5,7 @@ import re
 import shutil
 import sys
 
-from verdict_laws_test import STORE, URL, Project, main
+from verdict_laws_test import STORE, URL, Project, fault, main
 
 VALID, FAILED, INCONCLUSIVE = 0, 1, 2
 LEADER = {"await": {"leader": "L", "followers": ["F", "G"]}}
@@ -133,6 +133,10 @@ class Store(Operations):
         self.describe(consistency={"local": "sequential"})
         for mode, code, says in ("local", 254, "allows stale reads in local mode"), ("linearizable", VALID, ""):
             self.expect(code, "run", self.lease_plan(4, read=mode), "--deterministic", "--seed=1", says=says)
+
+    def test_a_revoked_lease_does_not_come_back_at_a_restart(self):
+        self.try_traits(self.lease_plan(10, fault("kill", ["n1"], at=7)),
+                        [(None, VALID, ""), ("forgets-revocations", FAILED, "read after its lease had been revoked")])
 
     def test_a_replica_that_lacks_one_key_of_a_transaction_fails_its_audit(self):
         shutil.copy(STORE.with_name("operated_adapter.py"), self.root)

@@ -5,7 +5,8 @@
 //
 //   grant    renew and read for up to three TTLs    revoke, or only read until the key is gone    renew and read again
 //
-// The last phase looks for a lease that comes back.
+// The last phase looks for a lease that comes back. After a restart or an election, a lease may come back much later,
+// and for only one TTL. So a quarter of all operations read the most recent keys in turn.
 
 #include "workloads/lease.h"
 
@@ -45,6 +46,9 @@ class LeaseGenerator : public Generator {
       : spec_(spec), engine_(seed), slots_(static_cast<std::size_t>(spec.keys)) {}
 
   Operation next(checker::Process) override {
+    if (keys_ > slots_.size() && below(engine_, 4) == 0)
+      return read_of_leased_key(
+          std::to_string(keys_ - 1 - rereads_++ % std::min<std::uint64_t>(keys_, 4 * slots_.size())));
     Slot& slot = slots_[below(engine_, slots_.size())];
     if (slot.key.empty() || slot.tries_after_end >= 4) {
       slot = {.key = std::to_string(keys_++)};
@@ -93,7 +97,7 @@ class LeaseGenerator : public Generator {
   const LeaseSpec spec_;
   std::mt19937_64 engine_;
   std::vector<Slot> slots_;
-  std::uint64_t keys_ = 0;
+  std::uint64_t keys_ = 0, rereads_ = 0;
   std::chrono::nanoseconds now_{0};  // the time of the last completion
 };
 

@@ -42,6 +42,11 @@ class Primary:
         self.leases, self.keys, self.lock = [], {}, threading.Lock()
         if "restart-reverts" in TRAITS:
             self.values = {key: "1" for key in self.values}
+        if os.path.exists("leases"):
+            self.leases, self.keys = load("leases")
+        for lease in self.leases:  # a restart begins all timers again
+            if lease["end"] > 0:
+                lease["end"] = time.monotonic() + lease["lifetime"]
         if "--recover" in sys.argv:
             if "recovery-keeps-members" not in TRAITS:
                 self.members = founders
@@ -110,17 +115,26 @@ class Primary:
         self.values = {} if "restore-does-nothing" in TRAITS else load("/" + "/".join(path))
         return self.store()
 
+    def store_leases(self):
+        forgets = "forgets-revocations" in TRAITS
+        dump([[{**one, "end": 1} if forgets and "revoked" in one else one for one in self.leases], self.keys], "leases")
+        return 200, "-"
+
     def is_alive(self, lease):
-        return time.monotonic() < self.leases[lease]["end"]
+        if 0 < self.leases[lease]["end"] <= time.monotonic():
+            self.leases[lease]["end"] = 0
+            self.store_leases()
+        return self.leases[lease]["end"] > 0
 
     def grant(self, ttl):
         lifetime = int(ttl) * (0.5 if "expires-early" in TRAITS else 1000 if "never-expires" in TRAITS else 1)
         self.leases.append({"lifetime": lifetime, "end": time.monotonic() + lifetime})
+        self.store_leases()
         return 200, str(len(self.leases) - 1)
 
     def attach(self, key, _value, lease):
         self.keys[key] = int(lease)
-        return 200, "-"
+        return self.store_leases()
 
     def renew(self, lease):
         if not self.is_alive(int(lease)):
@@ -129,8 +143,8 @@ class Primary:
         return 200, "-"
 
     def revoke(self, lease):
-        self.leases[int(lease)]["end"] = 0
-        return 200, "-"
+        self.leases[int(lease)].update(end=0, revoked=True)
+        return self.store_leases()
 
 
 def respond(path):
