@@ -138,6 +138,10 @@ class Store(Operations):
         self.try_traits(self.lease_plan(10, fault("kill", ["n1"], at=7)),
                         [(None, VALID, ""), ("forgets-revocations", FAILED, "read after its lease had been revoked")])
 
+    def test_a_run_waits_for_the_leases_that_have_survived_a_restart(self):
+        self.try_traits(self.lease_plan(5, fault("kill", ["n1"], at=4), keys=8),
+                        [(None, VALID, ""), ("restart-stops-timers", FAILED, "did not expire")])
+
     def test_a_replica_that_lacks_one_key_of_a_transaction_fails_its_audit(self):
         shutil.copy(STORE.with_name("operated_adapter.py"), self.root)
         shutil.copy(STORE.parents[2] / "configs/targets/adapters/ordeal_adapter.py", self.root)

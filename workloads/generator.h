@@ -5,6 +5,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <variant>
 #include <vector>
@@ -56,6 +57,8 @@ struct Operation {
   Steps steps = nullptr;  // nullptr: the operation is a single request
   // An adapter that supports the operation natively gets it as one request, under this name. nullptr: under `f`.
   const char* adapter_f = nullptr;
+  // A final read of a key that must expire is repeated until the key is gone, for at most this long.
+  std::chrono::nanoseconds expires_within{0};
 
   std::string adapter_name() const { return adapter_f != nullptr ? adapter_f : f; }
 };

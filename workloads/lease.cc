@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "checker/lease/lease_check.h"
 #include "workloads/draw.h"
 #include "workloads/newest.h"
 
@@ -71,6 +72,7 @@ class LeaseGenerator : public Generator {
     if (completion.f == "grant" && !is_ok) *slot = {};
     if (completion.f == "grant" && is_ok) {
       slot->lease = checker::Map{{"lease", *completion.value.find("lease")}};
+      slot->ttl = checker::lease_ttl(completion.value);
       slot->held_until = now_ + std::chrono::milliseconds(below(engine_, 3000)) * spec_.ttl;
       slot->is_to_be_revoked = below(engine_, 3) == 0;
     }
@@ -82,14 +84,25 @@ class LeaseGenerator : public Generator {
     slot->has_ended |= slot->absences >= 2;
   }
 
-  std::vector<Operation> final_reads() const override { return newest(keys_, read_of_leased_key); }
+  // The check needs a long time without faults to prove that a lease never expires, and a plan may have none.
+  std::vector<Operation> final_reads() const override {
+    using namespace std::chrono_literals;
+    constexpr auto margin = 2s, longest_ttl = 40s;
+    std::vector<Operation> reads = newest(keys_, read_of_leased_key);
+    for (const Slot& slot : slots_) {
+      if (slot.lease.is_nil() || slot.has_ended || slot.ttl > longest_ttl) continue;
+      std::ranges::find(reads, slot.key, &Operation::key)->expires_within =
+          2 * slot.ttl + checker::LeaseCheck::grace + margin;
+    }
+    return reads;
+  }
   Operation probe() const override { return read_of_leased_key("0"); }
 
  private:
   struct Slot {
     std::string key{};       // empty: it needs a new lease
     checker::Value lease{};  // the argument of a renewal or revocation
-    std::chrono::nanoseconds held_until{0};
+    std::chrono::nanoseconds ttl{0}, held_until{0};
     bool is_to_be_revoked = false, has_ended = false;
     int absences = 0, tries_after_end = 0;
   };

@@ -46,7 +46,7 @@ class Primary:
             self.leases, self.keys = load("leases")
         for lease in self.leases:  # a restart begins all timers again
             if lease["end"] > 0:
-                lease["end"] = time.monotonic() + lease["lifetime"]
+                lease["end"] = time.monotonic() + (1e6 if "restart-stops-timers" in TRAITS else lease["lifetime"])
         if "--recover" in sys.argv:
             if "recovery-keeps-members" not in TRAITS:
                 self.members = founders

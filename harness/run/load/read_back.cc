@@ -28,6 +28,10 @@ class KeyReaders {
     run_pass(&KeyReaders::read_at_any_node, reads_.size(), options_.budget);
     if (options_.at_every_node && result_.failed == 0)
       run_pass(&KeyReaders::read_at_other_nodes, std::min(reads_.size(), second_pass_keys), second_pass_time);
+    const auto longest = std::ranges::max_element(reads_, {}, &workloads::Operation::expires_within);
+    if (longest != reads_.end() && longest->expires_within.count() > 0 && options_.within.count() > 0 &&
+        result_.failed == 0)
+      run_pass(&KeyReaders::await_expiry, reads_.size(), longest->expires_within);
     return result_;
   }
 
@@ -87,6 +91,17 @@ class KeyReaders {
       co_return;
     }
     ++result_.read_at_every_node;
+  }
+
+  boost::asio::awaitable<void> await_expiry(Reader& reader, std::size_t key) {
+    boost::asio::steady_timer timer(tasks_.io());
+    while (reads_[key].expires_within.count() > 0 && Clock::now() < deadline_ && !options_.interrupted()) {
+      const checker::Event completion = co_await client_of(reader).invoke(reader.process, reads_[key], nodes_.timeout);
+      if (completion.type == checker::EventType::ok && completion.value.is_nil()) co_return;
+      if (completion.type != checker::EventType::ok) reader.node = (reader.node + 1) % node_count_;
+      timer.expires_after(longest_pause / 2);
+      co_await timer.async_wait(boost::asio::as_tuple(boost::asio::use_awaitable));
+    }
   }
 
   boost::asio::awaitable<bool> retry(Reader& reader, std::size_t key, bool fails_over) {

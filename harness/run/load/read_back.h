@@ -3,7 +3,8 @@
 //
 // Each key is first read once, at whichever node serves it. A shard may recover later than the one that the liveness
 // probe used, so a failed read is repeated for the whole bound. A replica may have lost a key that the others still
-// serve, so a second pass then reads as many keys as a moment allows at each of the other nodes.
+// serve, so a second pass then reads as many keys as a moment allows at each of the other nodes. A last pass waits
+// for the keys that must expire.
 
 #pragma once
 
