@@ -176,6 +176,16 @@ class Raftd(Operations):
                 self.raftd(command=self.slow_raftd(7), **{"stops-within": limit})
                 self.simulate(code, test, says)
 
+    def test_a_stop_waits_for_a_server_whose_launcher_has_exited(self):
+        test = self.steps(write("a", 1, at="L"), {"stop": "F"}, {"start": "F"}, write("a", 2, at="L"))
+        script = 'trap "sleep 7; exit" TERM; "$@" & wait'
+        for limit, code, says in ("9s", VALID, ""), ("6s", FAILED, "exits/slow-shutdown"):
+            with self.subTest(limit=limit):
+                command = ["sh", "-c", '"$@"; echo ended', "launcher", "sh", "-c", script,
+                           *self.slow_raftd(0)[3:]]
+                self.raftd(command=command, **{"stops-within": limit})
+                self.simulate(code, test, says)
+
     def test_an_upgrade_waits_for_each_node_and_fails_if_one_cannot_start(self):
         test = self.steps(write("a", 1, at="L"), {"upgrade": {"nodes": ["L", "F", "G"], "as": "new", "keep": True}},
                           {"heal": "new"}, {"await": {"leader": "M"}}, write("a", 2, at="M"))

@@ -56,8 +56,7 @@ void NodeProcesses::watch(Node& node, os::Process process) {
   asio::co_spawn(monitor_->loop, await_end(*this, node, std::move(handle)), asio::detached);
 }
 
-// Runs on the monitor thread. The node counts as running until everything is recorded, so that whoever waits for the
-// exit finds it in exits().
+// The node counts as running until everything is recorded, so that whoever waits for the exit finds it in exits().
 void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
   NodeExit exit;
   exit.node = node.name();
@@ -147,8 +146,13 @@ void NodeProcesses::expect_exit(const nemesis::Node& name) {
 
 void NodeProcesses::blame_slow_stop(const nemesis::Node& name) {
   Node& node = at(name);
-  const std::lock_guard lock(mutex_);
+  const std::vector<pid_t> remaining = processes(name);
+  std::unique_lock lock(mutex_);
   node.is_overdue = true;
+  if (node.running || remaining.empty()) return;
+  lock.unlock();
+  // Only the launcher has exited. Nothing would report the end of the server, which is not our child.
+  record_end(node, remaining.front(), W_EXITCODE(0, SIGKILL));
 }
 
 std::optional<milliseconds> NodeProcesses::stops_within() const {
