@@ -186,6 +186,17 @@ class Raftd(Operations):
                 self.raftd(command=command, **{"stops-within": limit})
                 self.simulate(code, test, says)
 
+    def test_a_report_shows_the_end_of_the_log(self):
+        test = self.steps(write("a", 1, at="L"), {"stop": "F"}, {"start": "F"})
+        log = "echo transfer failed; seq 40; echo waiting for peers"
+        for handler, says in [(f"({log}) >&2; sleep 99", "| waiting for peers"),
+                              (f"{log}; seq 30 >&2; sleep 99", "| waiting for peers"),
+                              (f"({log}) >&2; kill -SEGV $$", "its last line was: waiting for peers")]:
+            with self.subTest(handler=handler):
+                script = f"trap '{handler}' TERM; \"$@\" >/dev/null 2>&1 & wait"
+                self.raftd(command=["sh", "-c", script, *self.slow_raftd(0)[3:]], **{"stops-within": "1s"})
+                self.simulate(FAILED, test, says)
+
     def test_an_upgrade_waits_for_each_node_and_fails_if_one_cannot_start(self):
         test = self.steps(write("a", 1, at="L"), {"upgrade": {"nodes": ["L", "F", "G"], "as": "new", "keep": True}},
                           {"heal": "new"}, {"await": {"leader": "M"}}, write("a", 2, at="M"))

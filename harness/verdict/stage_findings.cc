@@ -62,7 +62,7 @@ Finding finding_of_crash(const NodeExit& exit) {
   if (exit.was_overdue)
     sentence =
         fmt::format("{} did not shut down within `stops-within`, and was killed {} into the run", exit.node, time);
-  if (crash_report(exit).cause.empty() && !exit.last_lines.empty())
+  else if (crash_report(exit).cause.empty() && !exit.last_lines.empty())
     sentence += fmt::format("; its last line was: {:.200}", exit.last_lines.back());
   Finding finding{check_name(CheckKind::exits), Verdict::unavailable, sentence, {sentence}};
   for (const std::string& line : exit.last_lines) finding.details.push_back("  | " + line);

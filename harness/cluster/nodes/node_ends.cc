@@ -20,6 +20,7 @@
 #include "harness/cluster/nodes/node_life.h"
 #include "harness/cluster/nodes/process_table.h"
 #include "harness/cluster/probes/resource_usage.h"
+#include "harness/record/events/crash_report.h"
 #include "harness/text/json_field.h"
 #include "nemesis/inject/process/program_seen.h"
 #include "os/process.h"
@@ -31,6 +32,23 @@ namespace {
 namespace asio = boost::asio;
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
+
+// NodeLog::last_lines() begins at a line that may explain the exit, and can stop short of the end. If that line is not
+// the cause, reports quote the last line. A node that hangs may have named the place in either log.
+std::vector<std::string> lines_of_exit(const NodeLog& log, NodeExit exit, const NodeLog::Position& before_stop) {
+  constexpr std::ptrdiff_t per_log = 10;
+  std::vector<std::string>& lines = exit.last_lines;
+  if (exit.was_overdue) {
+    for (const std::vector<std::string>& written : log.lines_after(before_stop, SIZE_MAX))
+      lines.insert(lines.end(), written.end() - std::min(std::ssize(written), per_log), written.end());
+    if (!lines.empty()) return lines;
+  }
+  lines = log.last_lines();
+  if (lines.empty() || !crash_report(exit).cause.empty()) return lines;
+  const std::vector<std::string> all = log.last_lines(SIZE_MAX);
+  std::copy_n(all.rbegin(), std::min(all.size(), lines.size() - 1), lines.rbegin());
+  return lines;
+}
 
 }  // namespace
 
@@ -63,8 +81,10 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
   exit.time = clock_();
   exit.status = os::describe_status(wait_status);
   bool may_be_removed = false;
+  NodeLog::Position before_stop{};
   {
     const std::lock_guard lock(mutex_);
+    before_stop = node.before_stop;
     // Even a server that keeps running when it is removed may refuse to start afterwards.
     may_be_removed = node.started_as_removed && node.removals > 0;
     const bool is_outside = node.joining || (may_be_removed && node.is_removed);
@@ -88,7 +108,7 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
   const bool is_explained = !exit.expected && may_be_intended && explain_exit(node, exit);
   exit.may_be_removed =
       may_be_removed && !exit.expected && !os::is_crash(wait_status) && !has_panicked(node, exit.status);
-  if (!exit.expected || !exit.declared_message.empty()) exit.last_lines = node.log.last_lines();
+  if (!exit.expected || !exit.declared_message.empty()) exit.last_lines = lines_of_exit(node.log, exit, before_stop);
   node.log.mark(fmt::format("{} (pid {}) ended at {:.3f} s: {}{}", node.name(), pid, in_seconds(exit.time), exit.status,
                             is_explained    ? explained_mark
                             : exit.expected ? ""

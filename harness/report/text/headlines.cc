@@ -62,7 +62,7 @@ std::vector<Headline> headlines_of(const Results& results, const HistoryDigest& 
   const auto crash = std::ranges::find(results.exits, false, &NodeExit::expected);
   if (crash != results.exits.end() && checker::check_kind(worst->check) != checker::CheckKind::exits) {
     std::string text = fmt::format("{} at {}, {}", crash->node, window_time_text(crash->time), crash_text(*crash));
-    if (crash_report(*crash).cause.empty() && !crash->last_lines.empty())
+    if (!crash->was_overdue && crash_report(*crash).cause.empty() && !crash->last_lines.empty())
       text += fmt::format("; its last line was: {:.200}", crash->last_lines.back());
     headlines.push_back({"Crash", text});
   }
