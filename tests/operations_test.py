@@ -142,6 +142,12 @@ class Store(Operations):
         self.try_traits(self.lease_plan(5, fault("kill", ["n1"], at=4), keys=8),
                         [(None, VALID, ""), ("restart-stops-timers", FAILED, "did not expire")])
 
+    def test_a_leader_without_a_successor_steps_down(self):
+        test = self.steps(write("a", 1), {"cut": {"between": "n1", "and": ["n2", "n3"], "duration": "3s"}})
+        self.describe(**{"steps-down-within": "2s"})
+        self.try_traits(test, [("checks-quorum", VALID, "no leader claimed to lead for more than"),
+                               ("checks-quorum keeps-leading", FAILED, "n1 still claimed to lead")])
+
     def test_a_replica_that_lacks_one_key_of_a_transaction_fails_its_audit(self):
         shutil.copy(STORE.with_name("operated_adapter.py"), self.root)
         shutil.copy(STORE.parents[2] / "configs/targets/adapters/ordeal_adapter.py", self.root)

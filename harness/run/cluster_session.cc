@@ -185,7 +185,8 @@ bool ClusterSession::start() {
     if (const auto leader = inferred_leader_of(event)) say(to_string(*leader));
     recorder_.record(std::move(event));
   };
-  observer().start_recording(record, judged || awaited);
+  // The step-down check must see for how long a node keeps its claim.
+  observer().start_recording(record, judged || awaited, /*every_claim=*/target_.steps_down_within.has_value());
   return true;
 }
 

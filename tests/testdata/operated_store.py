@@ -4,6 +4,7 @@
 
 It is correct, except for what the file traits.txt beside it lists.
 """
+import contextlib
 import json
 import os
 import socket
@@ -150,7 +151,9 @@ class Primary:
 def respond(path):
     _, verb, *arguments = path.split("/")
     if verb == "status":
-        return 200, json.dumps({"role": "leader" if primary else "follower", "term": 1})
+        is_cut_off = "checks-quorum" in TRAITS and time.monotonic() > last_contact + 1
+        leads = primary and (not is_cut_off or "keeps-leading" in TRAITS)
+        return 200, json.dumps({"role": "leader" if leads else "follower", "term": 1})
     if verb == "read-local":
         verb = "read"
         if "replica-lacks-key" in TRAITS and ID == "3" and arguments[0].endswith("3"):
@@ -162,6 +165,14 @@ def respond(path):
         peer.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
         lines = stream.read().splitlines()
         return int(lines[0].split()[1]), lines[-1]
+
+
+def watch_second_node():
+    global last_contact
+    while True:
+        with contextlib.suppress(OSError), socket.create_connection((primary.members["2"]["address"], PORT), 0.2):
+            last_contact = time.monotonic()
+        time.sleep(0.2)
 
 
 def serve(peer):
@@ -176,6 +187,9 @@ def serve(peer):
 
 os.chdir(DATA)
 primary = Primary() if ID == "1" else None
+last_contact = time.monotonic()
+if primary and "checks-quorum" in TRAITS:
+    threading.Thread(target=watch_second_node, daemon=True).start()
 listener = socket.create_server((ADDRESS, PORT))
 while True:
     threading.Thread(target=serve, args=(listener.accept()[0],), daemon=True).start()

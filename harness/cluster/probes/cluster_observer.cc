@@ -160,7 +160,7 @@ struct ClusterObserver::State {
     if (!records_claims || result.life != node.life) return;
     const bool repeats = std::exchange(node.recorded_claim, result.claim()) == result.claim();
     const auto leads = [](const auto& one) { return one.second.recorded_claim && one.second.recorded_claim->leads; };
-    if (repeats && (!result.claim().leads || std::ranges::count_if(nodes, leads) < 2)) return;
+    if (repeats && (!result.claim().leads || (!records_every_claim && std::ranges::count_if(nodes, leads) < 2))) return;
     lock.unlock();
     checker::Event event = checker::leader_event(result.claim());
     if (repeats) event.f = repeated_claim;
@@ -254,7 +254,7 @@ struct ClusterObserver::State {
   LeaderClaims claims;
   std::uint64_t found_term = 0;                // the highest that find_leader() has seen
   std::function<void(checker::Event)> record;  // set once, and called without the mutex
-  bool records_claims = false;
+  bool records_claims = false, records_every_claim = false;
   std::exception_ptr failure;
 };
 
@@ -325,12 +325,13 @@ void ClusterObserver::observe_leader_closely(bool closely) {
   state_->close_observers += closely ? 1 : -1;
 }
 
-void ClusterObserver::start_recording(std::function<void(checker::Event)> record, bool status) {
+void ClusterObserver::start_recording(std::function<void(checker::Event)> record, bool status, bool every_claim) {
   if (tracker_) tracker_->record_to(record);
   const std::vector<nemesis::Node> members = state_->members();
   const std::lock_guard lock(state_->mutex);
   state_->record = std::move(record);
   state_->records_claims = !status || !state_->has_status;
+  state_->records_every_claim = every_claim;
   if (state_->records_claims) return;
   for (const nemesis::Node& name : members) {
     ObservedNode& node = state_->nodes.at(name);

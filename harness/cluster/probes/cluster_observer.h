@@ -60,8 +60,8 @@ class ClusterObserver final : public ClusterStatus {
   // With `status`, polls the members, including those that start later, and records each response, in order
   // (checker/status/status_check.h). Otherwise records each change of a node's claim to lead. In both cases
   // find_leader() records the first leader that it sees in each term. Call it once. Throws ClusterError if the status
-  // has no valid address.
-  void start_recording(std::function<void(checker::Event)> record, bool status);
+  // has no valid address. With `every_claim`, also records each response of a leader probe that claims to lead.
+  void start_recording(std::function<void(checker::Event)> record, bool status, bool every_claim = false);
   // Records one last status of each node, so that even a very short run has one from after its election.
   void stop_recording();
   std::exception_ptr failure() const;  // what `record` threw in the background; nullptr: nothing

@@ -14,7 +14,7 @@ namespace ordeal::harness {
 
 // For a target without status, the history records only changes of a node's claim, so a leader that was paused seems to
 // keep its claim. While several nodes claim to lead, an event with this f therefore records each repeated claim. It has
-// the value of a "leader" event. No check reads it.
+// the value of a "leader" event. With `steps-down-within`, it also records those of a single leader, for that check.
 inline constexpr const char* repeated_claim = "still-leader";
 
 struct RoleSpan {
