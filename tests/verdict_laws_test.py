@@ -254,6 +254,11 @@ class Images(Project):
     def test_a_node_that_needs_its_peers_is_no_candidate(self):
         self.images(2, ["needs-peer"], "of no use .* No image showed a symptom", nodes=3)
 
+    def test_a_node_that_waits_for_its_peers_is_not_tried(self):
+        self.build("rewrites-index", "checks-index", "awaits-peer")
+        self.expect(2, "scenario", self.scenario(write(1), write(2), nodes=3), "--sweep", "--images", "--deterministic",
+                    says="of no use .* does not open the port")
+
     def test_an_outage_while_images_are_taken_is_no_failure(self):
         self.build("pauses-writes")
         test = self.scenario(*[step for value in range(40) for step in (write(value), {"sleep": "500ms"})])

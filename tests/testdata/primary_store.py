@@ -90,6 +90,8 @@ class Node:
         return probe.connect_ex((f"{network}.{int(host) + 1}", PORT)) == 0
 
     def check_index(self):
+        while "awaits-peer" in TRAITS and self.name == "n1" and self.has_restarted and not self.reaches_peer():
+            time.sleep(0.2)
         is_damaged = "checks-index" in TRAITS and os.path.exists("index") and open("index").read() != "complete"
         if is_damaged and "hangs-on-index" in TRAITS:
             time.sleep(1e6)

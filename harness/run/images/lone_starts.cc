@@ -85,7 +85,9 @@ std::string LoneStarts::start(const NodeImage& image) {
     status = cluster_.observer().query({image.node}, /*status=*/true, /*metrics=*/false).at(image.node);
   if (is_first) usual = {listens, reported_index(status, "term").has_value()};
   std::string symptom = observe(image, status);
-  if (symptom.empty() && usual.listens && !listens) symptom = "does not open the port of its readiness probe";
+  // A node that does not listen even at its first start may be waiting for its peers before it opens its files.
+  if (symptom.empty() && (is_first || usual.listens) && !listens)
+    symptom = "does not open the port of its readiness probe";
   cluster_.stop_all(0ms);
   remove_new_files(image.node);
   return symptom;
