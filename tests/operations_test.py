@@ -4,8 +4,9 @@ import json
 import re
 import shutil
 import sys
+from pathlib import Path
 
-from verdict_laws_test import STORE, URL, Project, fault, main
+from verdict_laws_test import ORDEAL, STORE, URL, Project, fault, main
 
 VALID, FAILED, INCONCLUSIVE = 0, 1, 2
 LEADER = {"await": {"leader": "L", "followers": ["F", "G"]}}
@@ -202,6 +203,19 @@ class Raftd(Operations):
                 script = f"trap '{handler}' TERM; \"$@\" >/dev/null 2>&1 & wait"
                 self.raftd(command=["sh", "-c", script, *self.slow_raftd(0)[3:]], **{"stops-within": "1s"})
                 self.simulate(FAILED, test, says)
+
+    def test_an_upgrade_to_the_same_file_does_not_pass_silently(self):
+        test = self.steps(write("a", 1, at="L"), {"upgrade": {"nodes": ["F"], "as": "new"}}, {"heal": "new"})
+        old = Path(ORDEAL).with_name("raftd")
+        (self.root / "link").symlink_to(old)
+        shutil.copy(old, self.root / "copy")
+        with open(shutil.copy(old, self.root / "rebuilt"), "ab") as rebuilt:
+            rebuilt.write(b"another build")
+        for name, code, warns in ("link", INCONCLUSIVE, True), ("copy", VALID, True), ("rebuilt", VALID, False):
+            with self.subTest(name):
+                self.raftd(upgrade={"binary": "${here}/" + name, "extra-args": None})
+                output = self.expect(code, "scenario", test, "--deterministic", "--seed=1")
+                self.assertEqual("is identical to" in output, warns, output)
 
     def test_an_upgrade_waits_for_each_node_and_fails_if_one_cannot_start(self):
         test = self.steps(write("a", 1, at="L"), {"upgrade": {"nodes": ["L", "F", "G"], "as": "new", "keep": True}},

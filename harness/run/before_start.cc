@@ -16,6 +16,7 @@
 #include "harness/spec/script/fit.h"
 #include "harness/spec/script/scenario.h"
 #include "harness/spec/target/capabilities.h"
+#include "harness/text/sha256.h"
 #include "nemesis/plan/schedule.h"
 #include "os/log.h"
 #include "simulator/supervisor/simulate.h"
@@ -94,6 +95,11 @@ NodeSetup setup_for(const script::Script& script, const Target& target, const st
   if (other != binary) setup.binaries.insert(setup.binaries.begin(), *other);
   const bool is_same = other == binary && !target.image && target.upgrade->command.empty();
   setup.other_version = is_same ? setup.version : require_other_version(target, *other);
+  // No error, because equal launchers may start different code from their own directories.
+  if (other != binary && !target.image && setup.other_version == setup.version &&
+      sha256_of_file(*other) == sha256_of_file(binary))
+    os::log_warning("upgrade.binary {} is identical to {}; check that it is the new version", other->native(),
+                    binary.native());
   // With the arguments of the wrong version, a correct server would exit in the middle of the run.
   if (knob.empty() || !is_version(setup.version) || is_version(setup.other_version)) return setup;
   throw ConfigError(

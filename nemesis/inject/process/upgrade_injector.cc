@@ -20,6 +20,7 @@
 #include <algorithm>
 #include <cassert>
 #include <chrono>
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <set>
@@ -44,6 +45,16 @@ constexpr milliseconds readiness_probe_bound{1000}, unready_node_bound{5000};
 constexpr milliseconds exec_bound{5000};
 // Marks the ids under which nodes are stopped by the process injector. Ids of a schedule are small.
 constexpr std::uint64_t roll_bit = std::uint64_t{1} << 61;
+
+// A link to the same file is no other version.
+bool is_same_program(const ProgramSeen& before, const ProgramSeen& after) {
+  const auto is_same = [](const std::string& one, const std::string& other) {
+    std::error_code ignored;
+    return one == other || std::filesystem::equivalent(one, other, ignored);
+  };
+  return is_same(before.executable, after.executable) && std::ranges::equal(before.words, after.words, is_same) &&
+         before.settings == after.settings;
+}
 
 class UpgradeInjector final : public Injector {
  public:
@@ -143,7 +154,7 @@ UpgradeInjector::Rolled UpgradeInjector::roll(std::uint64_t id, const Node& node
   }
   const std::optional<ProgramSeen> after = program(node);
   rolled.ran = after.has_value();
-  rolled.changed = after && *after != *before;
+  rolled.changed = after && !is_same_program(*before, *after);
   if (rolled.changed) {
     findings.count(other ? "nodes_turned" : "nodes_turned_back", 1);
     findings.note(fmt::format("{} runs {}: {:.200}", node, version, difference(*before, *after)));
