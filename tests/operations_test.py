@@ -163,6 +163,12 @@ class Store(Operations):
         self.expect(255, "targets", "check", "./target.yaml",
                     says="ok +backup .* FAIL +recover .* ok +move .* ok +lease")
 
+    def test_targets_check_tries_or_lists_each_operation_of_a_single_node(self):
+        self.build("restore-does-nothing")
+        self.describe(nodes=1, members=None, move=None, **{"steps-down-within": "2s"})
+        self.expect(255, "targets", "check", "./target.yaml",
+                    says="FAIL +backup .* ok +recover .* - +step-down needs at least 2 nodes")
+
 
 class Raftd(Operations):
     def raftd(self, **keys):

@@ -50,21 +50,32 @@ struct OperationTest {
   std::vector<std::string> steps;
   std::string settings{};
   const char* success = "it worked in a short run";  // unless a check of the same name has a summary
+  int min_nodes = 1;
 };
 
-std::vector<OperationTest> operation_tests(const Target& target) {
+std::vector<OperationTest> operation_tests(const Target& target, int nodes) {
   using std::chrono::seconds;
   const seconds step_down = std::chrono::ceil<seconds>(target.steps_down_within.value_or(seconds(0)));
   const std::string partition = fmt::format("partition: {{isolate: leader, duration: {}s}}", step_down.count() + 1);
+  const std::string upgrade = fmt::format("upgrade: {{as: new, nodes: [{}], keep: true}}", nodes > 1 ? "L, F" : "L");
   return {{"backup",
            target.backup.has_value(),
            {"backup: L", "bulk: {at: L, writes: 20}", "backup: L", "bulk: {at: L, writes: 20}", "restore: latest"}},
           {"recover", target.recover.has_value(), {"recover: L"}},
-          {"move", target.move.has_value(), {"move: {member: F, to: spare1}"}, "spares: 1"},
-          {"upgrade", target.upgrade.has_value(), {"upgrade: {as: new, nodes: [L, F], keep: true}", "heal: new"}},
-          {"step-down", step_down.count() > 0, {partition}, "", "no node claimed to lead while it was cut off"},
+          {.name = "move",
+           .is_declared = target.move.has_value(),
+           .steps = {"move: {member: F, to: spare1}"},
+           .settings = "spares: 1",
+           .min_nodes = 3},
+          {"upgrade", target.upgrade.has_value(), {upgrade, "heal: new"}},
+          {"step-down",
+           step_down.count() > 0,
+           {partition},
+           "",
+           "no node claimed to lead while it was cut off",
+           /*min_nodes=*/2},
           {"lease",
-           Capabilities(target).can(LoadNeed{workloads::LeaseSpec()}),
+           sends_requests(target) && Capabilities(target).can(LoadNeed{workloads::LeaseSpec()}),
            {"sleep: 12s"},
            "load: {workload: {name: lease}}"}};
 }
@@ -97,12 +108,19 @@ void check_declared_operations(const TargetCheck& check, const ReportTest& repor
   Target target = check.target;
   ask_adapter(target);
   TestImporter importer;
-  for (const OperationTest& test : operation_tests(target)) {
+  for (const OperationTest& test : operation_tests(target, check.nodes)) {
     if (!test.is_declared) continue;
+    if (check.nodes < test.min_nodes || !sends_requests(target)) {
+      report({TestStatus::skipped, test.name,
+              sends_requests(target) ? fmt::format("needs at least {} nodes", test.min_nodes)
+                                     : "needs a client, but the target file defines `test`"});
+      continue;
+    }
     const std::filesystem::path directory = check.folder / test.name, file = directory.string() + ".yaml";
     write_file(file, fmt::format("name: {0}\ndescription: Tries `{0}` once\nnodes: {1}\n{2}\nsteps:\n"
-                                 "  - await: {{leader: L, followers: [F]}}\n  - bulk: {{at: L, writes: 20}}\n  - {3}\n",
-                                 test.name, check.nodes, test.settings, fmt::join(test.steps, "\n  - ")));
+                                 "  - await: {{leader: L{4}}}\n  - bulk: {{at: L, writes: 20}}\n  - {3}\n",
+                                 test.name, check.nodes, test.settings, fmt::join(test.steps, "\n  - "),
+                                 check.nodes > 1 ? ", followers: [F]" : ""));
     const TestSource source{
         {.format = TestFormat::scenario, .name = file, .target = check.file, .binary = check.binary},
         std::bind_front(&TestImporter::load, &importer)};

@@ -191,7 +191,7 @@ int check_target(const TargetCheck& check) {
       std::max(std::chrono::seconds(30), 4 * std::chrono::ceil<std::chrono::seconds>(steady_clock::now() - began));
   if (check.faults && sends_requests(check.target)) check_activities(check, print);
   bool has_failed = false;
-  if (check.faults && sends_requests(check.target) && check.nodes > 2)
+  if (check.faults)
     check_declared_operations(check, [&](const TargetTestResult& result) { has_failed |= print(result); });
   if (has_failed) {
     fmt::print("\nSome tests failed. Fix the target file or the server; see the FAIL lines above.\n");
