@@ -36,7 +36,13 @@ void LeaseCheck::observe_fault(const Event& event) {
   const std::optional<Affected> fault = affected_by(event);
   const std::optional<LeaderClaim> claim = leader_claim_of(event);
   const bool is_new_leader = claim && claim->leads && std::exchange(leader_, claim) != claim;
-  if (fault || is_new_leader || event.f == "exit") disturbances_.push_back(event.time);
+  if (fault || is_new_leader || event.f == "exit") {
+    last_disturbance_ = event.time;
+    // An election is recorded only after its effect. The lease may prove the same violation again later.
+    std::erase_if(violations_, [&](const auto& one) {
+      return one.second.anomaly == never_expired && event.time < one.second.culprit.completed + election_notice;
+    });
+  }
   if (!fault) return;
   active_faults_.erase(fault->fault);
   if (!fault->nobody()) active_faults_.insert(fault->fault);
@@ -106,7 +112,7 @@ void LeaseCheck::complete(const Event& event, const Call& call, Lease& lease) {
     return check_lifetime(key, lease);
   }
   if (!active_faults_.empty() || lease.open_renewals > 0 || lease.ttl == 0s) return;
-  if (!lease.unused || lease.unused->invoked < disturbances_.back()) lease.unused = call;
+  if (!lease.unused || lease.unused->invoked < last_disturbance_) lease.unused = call;
   if (const Time unused = call.invoked - lease.unused->completed; unused > 2 * lease.ttl + grace) {
     add({never_expired,
          fmt::format("a lease with a TTL of {:g} s did not expire within {:.1f} s without a renewal, fault or election",
@@ -130,7 +136,7 @@ void LeaseCheck::add(Violation violation) {
   violations_.try_emplace({violation.key, violation.anomaly}, violation);
 }
 
-// A clock fault or an election is recorded only after its effect, so it may withdraw an earlier violation.
+// A clock fault is recorded only after its effect, so it may withdraw an earlier violation.
 std::vector<LeaseCheck::Violation> LeaseCheck::standing() const {
   std::vector<Violation> all;
   for (const auto& [name, violation] : violations_) {
@@ -139,9 +145,6 @@ std::vector<LeaseCheck::Violation> LeaseCheck::standing() const {
       return fault.second.from <= span.to && span.from <= fault.second.to;
     };
     if (violation.depends_on_time && std::ranges::any_of(clock_faults_, overlaps)) continue;
-    const auto next = std::ranges::upper_bound(disturbances_, span.to);
-    if (violation.anomaly == never_expired && next != disturbances_.end() && *next < span.to + election_notice)
-      continue;
     all.push_back(violation);
   }
   std::ranges::sort(all, {}, [](const Violation& one) { return one.culprit.place.completion; });

@@ -82,7 +82,7 @@ class LeaseCheck final : public ObjectCheck {
   std::set<std::int64_t> active_faults_;
   std::map<std::int64_t, Interval> clock_faults_;
   std::optional<LeaderClaim> leader_;
-  std::vector<Time> disturbances_{Time(0)};
+  Time last_disturbance_{0};
 };
 
 }  // namespace ordeal::checker

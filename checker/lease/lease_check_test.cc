@@ -89,6 +89,11 @@ TEST(LeaseCheck, AKeyLastsForItsTtlAndEndsForGood) {
       {"back again", {misses_key_at(3), finds_key_at(4)}, invalid, "a key was read after its lease had expired"},
       {"late", {finds_key_at(2), finds_key_at(15)}, invalid, "did not expire within 13.0 s"},
       {"late after a fault", {finds_key_at(2), {"pause", 5, 6}, finds_key_at(15)}, not_exercised, ""},
+      {"late just before a fault", {finds_key_at(2), finds_key_at(15), {"pause", 15.5, 16}}, not_exercised, ""},
+      {"late again after that",
+       {finds_key_at(2), finds_key_at(15), {"pause", 15.5, 16}, finds_key_at(17), finds_key_at(31)},
+       invalid,
+       "did not expire within 14.0 s"},
       {"late after an attempt to renew", {finds_key_at(2), {"renew", 5, 6, info}, finds_key_at(15)}, not_exercised, ""},
   };
   for (const auto& one : cases) {
