@@ -74,7 +74,7 @@ class LeaseGenerator : public Generator {
       slot->lease = checker::Map{{"lease", *completion.value.find("lease")}};
       slot->ttl = checker::lease_ttl(completion.value);
       slot->held_until = now_ + std::chrono::milliseconds(below(engine_, 3000)) * spec_.ttl;
-      slot->is_to_be_revoked = below(engine_, 3) == 0;
+      slot->is_to_be_revoked = grants_++ % 3 == 1;  // by chance, a short run could revoke none
     }
     if (completion.f == "revoke") slot->is_to_be_revoked = false;  // if it had no effect, the lease expires
     const bool is_absent = completion.f == "read" && completion.value.is_nil() && !slot->lease.is_nil();
@@ -110,7 +110,7 @@ class LeaseGenerator : public Generator {
   const LeaseSpec spec_;
   std::mt19937_64 engine_;
   std::vector<Slot> slots_;
-  std::uint64_t keys_ = 0, rereads_ = 0;
+  std::uint64_t keys_ = 0, grants_ = 0, rereads_ = 0;
   std::chrono::nanoseconds now_{0};  // the time of the last completion
 };
 
