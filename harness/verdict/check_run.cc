@@ -22,6 +22,7 @@
 #include "harness/record/logs/crash_lines.h"
 #include "harness/record/logs/repeated_line.h"
 #include "harness/spec/plan/nemesis_section.h"
+#include "harness/spec/target/client_abilities.h"
 #include "harness/verdict/check_of_load.h"
 #include "harness/verdict/describe_decision.h"
 #include "harness/verdict/diagnosis/failing_group.h"
@@ -166,8 +167,20 @@ class FinalCheck {
       known.push_back(failure);
       if (!log.empty()) logged.push_back(log);
     }
-    describe_decision(decision, evidence_, out_.history.faults(), known, out_.results);
+    describe_decision(decision, evidence_, faults_without_waits(), known, out_.results);
     for (RunFailure& failure : out_.results.failures) failure.logged = logged;
+  }
+
+  // A fingerprint names a fault that has just ended. The time for which an audit has held the run must not change that.
+  std::vector<FaultSpan> faults_without_waits() const {
+    std::vector<FaultSpan> faults = out_.history.faults();
+    const auto audit = std::ranges::find(evidence_.violations, CheckKind::audit, &Violation::kind);
+    if (audit == evidence_.violations.end()) return faults;
+    const auto [from, to] = audit->interval;
+    for (FaultSpan& fault : faults) {
+      if (fault.healed >= from - std::chrono::seconds(2) && fault.healed <= to) *fault.healed += to - from;
+    }
+    return faults;
   }
 
   void add_crashes_of_roles() {
@@ -360,6 +373,9 @@ class FinalCheck {
     if (era && finding.verdict == Verdict::valid)
       finding.summary += " since the cluster was last rebuilt; the earlier operations passed too";
     if (kind == CheckKind::audit && finding.skipped) return;
+    if (kind == CheckKind::audit && finding.verdict == Verdict::valid && finding.not_checked.empty() &&
+        plan_.nodes > 1 && !why_not_able(input_.target.client, "read", "local").empty())
+      finding.not_checked.emplace_back("the target has no local reads, so each node was audited only while it led");
     // A light load may do too little for its check during a short script, which proves something all the same.
     if (kind == CheckKind::operations && finding.verdict == Verdict::not_exercised && exercise_.steps_wrote()) {
       finding.verdict = Verdict::valid;

@@ -78,7 +78,7 @@ std::vector<Auditor::Doubt> Auditor::inquire(Inquiry& inquiry, Duration limit, c
   const Time began = run_.now();
   if (audit.bound > 0s) audit.quiet_since = now();
   Duration marked = Duration::min();
-  int markers = 0;
+  int markers = 0, rounds = 0;
   for (Duration pause = 5ms;; pause = std::min<Duration>(2 * pause, limit / 10)) {
     const Duration waited = run_.now() - began;
     std::vector<Doubt> doubts =
@@ -108,6 +108,10 @@ std::vector<Auditor::Doubt> Auditor::inquire(Inquiry& inquiry, Duration limit, c
       const Duration sent = now();
       if (const std::string key = write_own_key(); !key.empty()) add_first(key), marked = sent, ++markers;
     }
+    // If a server's every third read is stale, rounds of equal length would show the same wrong value each time.
+    if (checker::Audit extra{.is_local = audit.is_local};
+        ++rounds % 2 == 0 && !doubts.empty() && !doubts.front().key.empty())
+      read(inquiry.nodes, {doubts.front().key}, extra, /*lists_members=*/false);
     run_.environment.scheduler.sleep(pause);
   }
 }

@@ -228,13 +228,16 @@ nemesis::Nodes Auditor::audit_due_nodes(const nemesis::Nodes& readable, bool may
     const bool needs_reference = !options_.is_linearizable || locked([&] {
       return !std::ranges::all_of(more, [&](const auto& key) { return check_.writes().follows(key); });
     });
+    // Unless the members have changed, a sample of their lists suffices.
+    const bool lists_members =
+        has_local_reads_ && run_.target.members && (run_.faults.roster().revision > 0 || samples_ % 4 == 0);
     nemesis::Node witness;
     for (const nemesis::Node& node : readable) {
-      const bool is_needed = has_local_reads_ && (needs_reference || run_.target.members) && compared.size() < 2;
+      const bool is_needed = has_local_reads_ && (needs_reference || lists_members) && compared.size() < 2;
       if (is_needed && compared.insert(node).second && !needs_reference) witness = node;
     }
     keys.insert(keys.end(), more.begin(), more.end());
-    doubts = read(compared, keys, audit, /*lists_members=*/has_local_reads_, witness);
+    doubts = read(compared, keys, audit, lists_members, witness);
   }
   locked([&] {
     for (const nemesis::Node& node : tried) {
@@ -242,7 +245,7 @@ nemesis::Nodes Auditor::audit_due_nodes(const nemesis::Nodes& readable, bool may
       if (state.since != due.at(node).since || state.first_write.key != due.at(node).first_write.key) continue;
       const auto replica = std::ranges::find(audit.replicas, node, &checker::Replica::node);
       state.was_read = ready.contains(node) && replica->error.empty();
-      state.pause = std::clamp<Duration>(2 * state.pause, 4ms, 400ms);
+      state.pause = std::clamp<Duration>(3 * state.pause, 8ms, 400ms);
       state.next = now() + state.pause;
       if (!state.was_read || (state.first_write.key.empty() && has_local_reads_)) continue;
       due_.erase(node);
