@@ -51,13 +51,27 @@ TEST(Liveness, NamesTheNodeAndWhatItAnswered) {
             "n2 served no linearizable read within 20 s after all faults were healed; last error: refused");
 }
 
+TEST(StoredSteps, GetTheKindOfTheirFailureFromTheirText) {
+  using enum StepFailure;
+  for (const auto& [text, verdict, anomaly, failure] :
+       {std::tuple{"await: {leader: L, within: 9s}", "unavailable", "", no_writes},
+        {"await: {same-members: [L, F]}", "invalid", "", members_differ},
+        {"same-state: [L, F]", "invalid", "", states_differ},
+        {"assert: L.term == 2", "invalid", "", false_assertion},
+        {"restore: latest", "invalid", "restore-changes-state", restore_changes_state}}) {
+    const checker::Map fields{{"text", text}, {"result", "failed"}, {"verdict", verdict}, {"anomaly", anomaly}};
+    EXPECT_EQ(step_of(harness_event("step", fields)).value().failure, failure) << text;
+  }
+}
+
 TEST(Liveness, IsUnknownIfASignalMayHaveLeftARemovalUndecided) {
   for (const auto& [step, stage_name, verdict] :
        {std::tuple{"member: {remove: F, at: L, expect: any}", stage::interrupted, Verdict::unknown},
         {"member: {remove: F, at: L, expect: any}", stage::ended, Verdict::unavailable},
         {"kill: F", stage::interrupted, Verdict::unavailable}}) {
     RunStages stages = stages_of({stage_event(stage_name), recovered("n2", {}), stage_event(stage::ended)});
-    stages.steps.emplace_back().text = step;
+    stages.observe(
+        harness_event("step", {{"text", step}, {"result", "passed"}, {"verdict", "valid"}}));  // as 0.5.0 stored it
     EXPECT_EQ(check_liveness(plan_of_three(), stages).verdict, verdict) << step << ", " << stage_name;
   }
 }

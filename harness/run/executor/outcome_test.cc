@@ -65,7 +65,8 @@ TEST(StepOutcome, BlamesTheTargetOnlyForAViolatedInvariantOrMissingService) {
       {StepEnd::unavailable, StepResult::failed, Verdict::unavailable, true},
   };
   for (const auto& row : table) {
-    const StepOutcome outcome{row.end};
+    const StepOutcome outcome{.end = row.end, .failure = StepFailure::no_writes};
+    EXPECT_EQ(as_recorded({}, outcome).failure.has_value(), row.verdict >= Verdict::unavailable);
     EXPECT_EQ(as_recorded({}, outcome).result, row.result);
     EXPECT_EQ(as_recorded({}, outcome).verdict, row.verdict);
     EXPECT_EQ(outcome.ends_script(), row.ends_script);

@@ -110,7 +110,7 @@ TEST(OperationsScript, IsSupportedByEveryTargetWithALeaderAndUsesAllThatEtcdDecl
       cases_of_etcd.insert(script.description.substr(0, script.description.find(';')));
     }
   }
-  EXPECT_EQ(cases_of_etcd.size(), 8U);
+  EXPECT_EQ(cases_of_etcd.size(), 9U);
 }
 
 TEST(DescribeReach, NamesWhatTheTargetCannotProveOrShow) {
