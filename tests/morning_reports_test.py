@@ -145,7 +145,7 @@ class Reports(Project):
 
     def test_a_slow_failure_gets_more_time_for_shrinking(self):
         self.build("stale")
-        for duration, startup, budget in ("1s", 0, "2m"), ("8s", 0, "5m"), ("1s", 7, "5m"):
+        for duration, startup, budget in ("1s", 0, "2m"), ("7s", 0, "5m"), ("1s", 6, "5m"):
             launch = "exec ${binary} ${node} ${ip} ${first.ip} ${data}"
             self.target(command=["sh", "-c", f"sleep {startup}; {launch}"])
             self.simulate(1, self.scenario(write(1), {"sleep": duration}, write(2), READ))

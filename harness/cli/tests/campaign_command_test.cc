@@ -74,8 +74,7 @@ TEST_F(OrdealRunsSimulated, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
           stale + "}\n");
   const Finished night = ordeal({"campaign", "night.yaml", "--notify", "cat > told", "--scratch", "disk"});
   ASSERT_EQ(night.exit_code, 1) << night.out << night.err;
-  // A follower lags without a partition, too. If only one of the runs sees that first, their fingerprints differ.
-  const bool alike = !contains(night.out, "`linearizable/stale-read/no-fault` (1)");
+  // A follower lags without a partition, too, so the fingerprints may differ. They are one failure all the same.
   EXPECT_TRUE(contains(night.out, "`linearizable/stale-read`, 2 runs: ")) << night.out;
   EXPECT_TRUE(contains(night.out, "1 new failure; 2 of 4 runs failed, 2 passed")) << night.out;
   EXPECT_EQ(read_all(folder_ / "told"), night.out);
@@ -93,7 +92,7 @@ TEST_F(OrdealRunsSimulated, SortTheFailuresOfACampaignIntoNewAndKnownOnes) {
   write_all(folder_ / "known.yaml", "- {failure: linearizable/stale-read/*, link: \"https://example.org/12\"}\n");
   const Finished merged = ordeal({"campaign", "merge", "store", "--store", "all", "--known", "known.yaml"});
   EXPECT_EQ(merged.exit_code, 0) << merged.out << merged.err;
-  EXPECT_TRUE(contains(merged.out, alike ? "no new failure, 1 known" : "no new failure, 2 known")) << merged.out;
+  EXPECT_TRUE(contains(merged.out, "no new failure, 1 known")) << merged.out;
 }
 
 TEST_F(OrdealRunsSimulated, HuntUntilTheFirstNewFailureWithAProgramOfOnesOwn) {
