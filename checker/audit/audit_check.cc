@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <tuple>
 
 namespace ordeal::checker {
 namespace {
@@ -158,30 +159,37 @@ void AuditCheck::compare_with_writes(const Audit& audit, const Replica& replica,
   progress_[replica.node] = newest.from;
 }
 
-// The reference is the most common value among the replicas that have come furthest.
+// The reference is the most common value. In a tie a doubt stays with its node, or it would never grow old. Registers
+// take part only while the load is stopped: after concurrent or indeterminate writes several values are right, but all
+// replicas must hold the same.
 void AuditCheck::compare_replicas(const Audit& audit, std::vector<Suspicion>& found) const {
   using Reading = std::pair<const std::string*, Value>;
   std::map<std::string, std::vector<Reading>> readings;  // by key
   for (const Replica& replica : audit.replicas) {
     if (!replica.members.empty()) readings[""].emplace_back(&replica.node, replica.members);
     for (const KeyState& one : replica.keys) {
-      if (audit.is_local && !(options_.is_linearizable && log_.follows(one.key)))
+      const bool is_followed = options_.is_linearizable && log_.follows(one.key);
+      const auto is_about_key = [&](const Suspicion& other) { return other.doubt.key == one.key; };
+      if (audit.is_local && (!is_followed || (audit.bound > Time(0) && std::ranges::none_of(found, is_about_key))))
         readings[one.key].emplace_back(&replica.node, one.value);
     }
   }
   for (const auto& [key, all] : readings) {
+    const auto has_stayed = [&, &key = key](const std::string& node, const Value& value) {
+      return doubts_.contains({node, key}) && doubts_.at({node, key}).value == value;
+    };
     const Reading& reference = *std::ranges::max_element(all, {}, [&, &all = all](const Reading& one) {
-      return std::pair(progress(*one.first), std::ranges::count(all, one.second, &Reading::second));
+      return std::tuple(std::ranges::count(all, one.second, &Reading::second), !has_stayed(*one.first, one.second),
+                        progress(*one.first));
     });
     const bool is_expected = key.empty() && !audit.expected_members.empty();
     for (const auto& [node, value] : all) {
       if (value == (is_expected ? Value(audit.expected_members) : reference.second)) continue;
-      const auto earlier = doubts_.find({*node, key});
-      const bool has_stayed = earlier != doubts_.end() && earlier->second.value == value;
       Doubt doubt{*node, key, value, holding_words(audit, *node, key, value), audit.began};
       doubt.sentence += is_expected ? " instead of " + audit.expected_members
                                     : ", but " + holding_words(audit, *reference.first, key, reference.second);
-      doubt.is_beyond_lag = has_stayed && std::min(progress(*node), progress(*reference.first)) > earlier->second.since;
+      doubt.is_beyond_lag = has_stayed(*node, value) &&
+                            std::min(progress(*node), progress(*reference.first)) > doubts_.at({*node, key}).since;
       const bool is_new_cluster = audit.purpose == Audit::Purpose::new_cluster;
       found.push_back({doubt, !key.empty()     ? "replicas differ"
                               : is_new_cluster ? rebuild_ + " leaves other members"
@@ -216,7 +224,9 @@ void AuditCheck::compare_revisions(const Audit& audit, const Replica& replica) {
       report_regression(one.key, reached, fmt::format("{} for a later write to key {}", one.modified, one.key),
                         {window->place});
     const auto [seen, is_new] = revisions_.try_emplace(one.key, SeenRevisions{one, replica.node, audit.began});
-    if (!log_.is_settled(one.key, seen->second.began)) seen->second = {one, replica.node, audit.began};
+    // Of two concurrent writes, a lagging replica may hold the one that took effect first.
+    if (!log_.is_settled(one.key, seen->second.began) || seen->second.state.value != one.value)
+      seen->second = {one, replica.node, audit.began};
     if (seen->second.state == one) continue;
     report("revision changes",
            fmt::format("key {} changed without a write: {} reported {}, and now {} reports {}", one.key,

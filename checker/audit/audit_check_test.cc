@@ -133,12 +133,29 @@ TEST(AuditCheck, ComparesReplicasWhereItCannotFollowTheWrites) {
        [](Run& run) { run.wait_for({{"n1", {{"q", 1}}}, {"n2", {{"q", 2}}}}); },
        {"replicas differ"}},
       {"lag", [](Run& run) { run.wait_for({{"n1", {{"q", 1}}}, {"n2", {{"q", 2}}}}, {.is_local = true}, false); }, {}},
+      {"different values, while the lead in the log changes",
+       [](Run& run) {
+         const Audit how{.is_local = true, .quiet_since = run.now, .bound = 10s};
+         run.audit({{"n1", {{"x", 2}, {"q", 1}}}, {"n2", {{"x", 1}, {"q", 2}}}}, how);
+         run.write("a", 4), run.write("b", 5), run.now += 10s;
+         run.audit({{"n1", {{"a", 4}, {"q", 1}}}, {"n2", {{"b", 5}, {"q", 2}}}}, how);
+       },
+       {"replicas differ"}},
       {"an older write wins everywhere",
        [](Run& run) { run.options.is_linearizable = false, run.wait_for({{"n1", {{"x", 1}}}, {"n2", {{"x", 1}}}}); },
        {}},
       {"an older write wins at one node",
        [](Run& run) { run.options.is_linearizable = false, run.wait_for({{"n1", {{"x", 2}}}, {"n2", {{"x", 1}}}}); },
        {"replicas differ"}},
+      {"an indeterminate write that all have applied",
+       [](Run& run) { run.write("x", 4, EventType::info), run.wait_for({{"n1", {{"x", 4}}}, {"n2", {{"x", 4}}}}); },
+       {}},
+      {"an indeterminate write that only one has applied",
+       [](Run& run) { run.write("x", 4, EventType::info), run.wait_for({{"n1", {{"x", 4}}}, {"n2", {{"x", 2}}}}); },
+       {"replicas differ"}},
+      {"a loss, for which the other replica is not to blame",
+       [](Run& run) { run.wait_for({{"n1", {{"x", 1}}}, {"n2", {{"x", 2}}}}); },
+       {"missing write"}},
       {"equal members", [&](Run& run) { run.wait_for(lists("n1, n2", "n1, n2")); }, {}},
       {"different members", [&](Run& run) { run.wait_for(lists("n1, n2", "n2")); }, {"wrong members"}},
       {"unexpected members",
@@ -161,6 +178,15 @@ TEST(AuditCheck, RequiresRevisionsToStayAndToGrow) {
        {"revision goes back"}},
       {"a lagging revision", after([](Run& run) { run.audit({{"n2", {{"x", 2, 5, 6, 2}}, "", 49}}); }), {}},
       {"a new write", after([](Run& run) { run.write("x", 4), run.audit({{"n2", {{"x", 4, 5, 51, 3}}}}); }), {}},
+      {"a replica that lags between two concurrent writes",
+       [](Run& run) {
+         for (const EventType type : {EventType::invoke, EventType::ok}) {
+           for (const int value : {4, 5})
+             run.add({.process = value, .type = type, .f = "write", .key = "x", .value = value});
+         }
+         run.audit({{"n1", {{"x", 5, 5, 8, 4}}}, {"n2", {{"x", 4, 5, 7, 3}}}});
+       },
+       {}},
       {"the same value again",
        after([](Run& run) { run.write("x", 2), run.audit({{"n2", {{"x", 2, 5, 6, 2}}}}); }),
        {}},
