@@ -23,8 +23,9 @@ void ClusterModel::verify(bool is_brief) {
   // A leader that still reaches one node of the majority cannot commit, and must not keep that node from voting. A knob
   // may give up that guarantee on purpose.
   if (profile.has_default_knobs && majority() > 2 && one_in(4)) require_majority_serves(Obstacle::bridge);
-  // Without local reads, an audit sees the state of a node only while it leads.
-  if (target.transfer && !why_not_able(target.client, "read", "local").empty()) require_every_voter_leads();
+  // Without local reads, an audit sees the state of a node only while it leads. Elections take longer than transfers.
+  if ((target.transfer || !is_brief) && !why_not_able(target.client, "read", "local").empty())
+    require_every_voter_leads();
   if (is_brief && !one_in(3)) return;
   if (load_is_on && one_in(3)) add(script::Await{script::ClientsContinue{}, progress_bound()});
   if (one_in(2)) one_in(3) ? require_every_voter_leads() : require_leadership();
