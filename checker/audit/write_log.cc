@@ -29,11 +29,11 @@ void WriteLog::observe(const Event& event) {
   entry->has_failed = event.type == EventType::fail;
   entry->write.place.completion = event.index;
   if (event.type != EventType::info) --key.unsettled;
-  if (event.type == EventType::ok) acknowledge(*event.key, key, *entry, event.time);
+  if (!entry->has_failed && !std::exchange(key.was_written, true)) written_.push_back(*event.key);
+  if (event.type == EventType::ok) acknowledge(key, *entry, event.time);
 }
 
-void WriteLog::acknowledge(const std::string& name, Key& key, Entry& entry, Time time) {
-  if (!std::exchange(key.was_written, true)) written_.push_back(name);
+void WriteLog::acknowledge(Key& key, Entry& entry, Time time) {
   entry.write.acknowledged = time;
   const auto is_unreplaced = [](const Entry& one) { return one.next.acknowledged == Time::max(); };
   for (Entry* earlier = &key.entries[key.first_current]; earlier != &entry; ++earlier) {

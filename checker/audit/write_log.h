@@ -57,8 +57,8 @@ class WriteLog {
   void forget_replaced_before(Time time);
 
   bool follows(const std::string& key) const { return keys_.contains(key) && !keys_.at(key).is_abandoned; }
-  const std::vector<std::string>& keys() const { return written_; }  // in the order of their first acknowledgements
-  std::vector<std::string> followed_keys() const;                    // also those without an acknowledgement
+  const std::vector<std::string>& keys() const { return written_; }  // that may have been written, the oldest first
+  std::vector<std::string> followed_keys() const;                    // also those with only failed or open writes
   std::uint64_t writes() const { return writes_; }
   // The key must be followed. nullopt: no write can have stored the value.
   std::optional<Window> window_of(const std::string& key, const Value& value,
@@ -83,7 +83,7 @@ class WriteLog {
     bool was_written = false, is_abandoned = false;
   };
 
-  void acknowledge(const std::string& name, Key& key, Entry& entry, Time time);
+  static void acknowledge(Key& key, Entry& entry, Time time);
 
   std::unordered_map<std::string, Key> keys_;
   std::vector<std::string> written_;

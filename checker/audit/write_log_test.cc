@@ -39,6 +39,12 @@ std::string contradiction_of(const std::vector<TimedWrite>& writes, const std::v
   return wrong_state(log_of(writes), values, source).value_or(WrongState{"none", {}, {}}).sentence;
 }
 
+TEST(WriteLog, ListsEveryKeyThatMayHaveBeenWritten) {
+  using enum EventType;
+  EXPECT_THAT(log_of({{"c", 1, 0, 1, info}, {"b", 2, 2, 3, fail}, {"a", 3, 4, 5}, {"c", 4, 6, 7}}).keys(),
+              ::testing::ElementsAre("c", "a"));
+}
+
 TEST(WriteLog, AcceptsOnlyAStateThatItsSourceCanHaveSeen) {
   using namespace std::chrono_literals;
   using enum EventType;

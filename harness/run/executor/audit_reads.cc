@@ -8,6 +8,7 @@
 
 #include "harness/run/executor/auditor.h"
 #include "harness/spec/script/reserved_keys.h"
+#include "harness/spec/target/capabilities.h"
 #include "harness/spec/target/client_abilities.h"
 
 namespace ordeal::harness {
@@ -106,7 +107,7 @@ std::vector<Auditor::Doubt> Auditor::inquire(Inquiry& inquiry, Duration limit, c
     };
     if (markers < 4 && run_.now() - began > limit / 200 && std::ranges::any_of(doubts, needs_marker)) {
       const Duration sent = now();
-      if (const std::string key = write_own_key(); !key.empty()) add_first(key), marked = sent, ++markers;
+      if (const std::string key = write_own_keys(); !key.empty()) add_first(key), marked = sent, ++markers;
     }
     // If a server's every third read is stale, rounds of equal length would show the same wrong value each time.
     if (checker::Audit extra{.is_local = audit.is_local};
@@ -116,29 +117,37 @@ std::vector<Auditor::Doubt> Auditor::inquire(Inquiry& inquiry, Duration limit, c
   }
 }
 
-// Writes or deletes a new key, once for each element. Returns it, or nothing if a request failed. Some targets accept
-// only the keys of their workload, so this gives up if no such write has ever succeeded.
-std::string Auditor::write_own_key(std::initializer_list<bool> deletes, std::uint64_t bytes) {
+// Writes the keys together, so that a server can batch them. Returns the first key, or nothing if a request failed.
+// Some targets accept only the keys of their workload, so this gives up if no such write has ever succeeded.
+std::string Auditor::write_own_keys(const std::vector<OwnKey>& keys) {
   constexpr std::int64_t most_keys = 256, most_failures = 20;
+  constexpr std::uint64_t large_bytes = 8 << 10;
   if (own_failures_ == most_failures || !why_not_able(run_.target.client, "write", "").empty()) return "";
-  const nemesis::Cluster& cluster = run_.environment.cluster;
-  const std::string key =
-      run_.clients.keys_under_test().place(fmt::format("{}{}", audit_key_prefix, own_keys_++ % most_keys));
-  for (const bool is_delete : deletes) {
-    const std::vector<nemesis::Node> members = cluster.members();
-    const script::Call call{
-        .at = cluster.leader().value_or(members.at(static_cast<std::size_t>(own_keys_) % members.size())),
-        .f = "write",
-        .key = key,
-        .value = is_delete ? checker::Value() : checker::Value(++own_writes_),
-        .timeout = run_.service_bound / 10,
-        .bytes = bytes,
-        .recorded = false};
-    const bool has_succeeded = run_.clients.send(call).get().type == checker::EventType::ok;
-    own_failures_ = has_succeeded || own_failures_ < 0 ? -1 : own_failures_ + 1;
-    if (!has_succeeded) return "";
+  const std::vector<nemesis::Node> members = run_.environment.cluster.members();
+  const nemesis::Node at =
+      run_.environment.cluster.leader().value_or(members.at(static_cast<std::size_t>(own_keys_) % members.size()));
+  std::vector<script::Call> first_calls, second_calls;
+  for (const OwnKey kind : keys) {
+    const std::string name = fmt::format("{}{}", audit_key_prefix, own_keys_++ % most_keys);
+    first_calls.push_back({.at = at,
+                           .f = "write",
+                           .key = run_.clients.keys_under_test().place(name),
+                           .value = ++own_writes_,
+                           .timeout = run_.service_bound / 10,
+                           .bytes = kind == OwnKey::large ? std::min(large_bytes, max_value_bytes(run_.target)) : 0,
+                           .recorded = false});
+    if (kind == OwnKey::twice) second_calls.emplace_back(first_calls.back()).value = ++own_writes_;
+    if (kind == OwnKey::deleted && can_delete(run_.target)) second_calls.emplace_back(first_calls.back()).value = {};
   }
-  return key;
+  const auto all_succeed = [this](const std::vector<script::Call>& calls) {
+    std::vector<std::future<checker::Event>> responses;
+    for (const script::Call& call : calls) responses.push_back(run_.clients.send(call));
+    std::size_t successes = 0;
+    for (auto& response : responses) successes += response.get().type == checker::EventType::ok ? 1 : 0;
+    own_failures_ = successes > 0 || own_failures_ < 0 ? -1 : own_failures_ + 1;
+    return successes == calls.size();
+  };
+  return all_succeed(first_calls) && all_succeed(second_calls) ? first_calls.front().key : "";
 }
 
 }  // namespace ordeal::harness

@@ -11,7 +11,7 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr std::size_t thorough_keys = 200;
+constexpr std::size_t thorough_keys = 200, sampled_keys = 8;
 constexpr std::uint64_t thorough_bytes = 8 << 20;
 
 std::size_t reads_in(const checker::Audit& audit) {
@@ -23,7 +23,7 @@ std::size_t reads_in(const checker::Audit& audit) {
 }  // namespace
 
 std::vector<Auditor::Doubt> Auditor::inquire_now(Inquiry& inquiry) {
-  inquiry.keys = choose_keys(thorough_keys, thorough_bytes);
+  if (inquiry.keys.empty()) inquiry.keys = choose_keys(thorough_keys, thorough_bytes);
   inquiry.audit.bound = run_.faults.with_tcp_backoff(run_.script.settings.recovery_within);
   return inquire(inquiry, inquiry.audit.bound, [this] { return run_.must_end(); });
 }
@@ -41,6 +41,8 @@ StepOutcome Auditor::compare(const script::CompareState& step, const nemesis::No
   const std::uint64_t revision = run_.faults.roster().revision;
   const std::string settled = membership_.settled_members();
   Inquiry inquiry{nodes, {.purpose = Purpose::comparison}};
+  // Linearizable reads are slow, and the audit after the last event has read all keys locally.
+  if (has_local_reads_ && run_.script.exploratory) inquiry.keys = choose_keys(sampled_keys, thorough_bytes);
   if (!step.is_baseline && revision == saved_roster_revision_ && settled == saved_members_)
     inquiry.audit.expected_members = settled;
   inquire_now(inquiry);
@@ -115,9 +117,14 @@ std::vector<MemberProgress> Auditor::read_at_the_end(const nemesis::Nodes& membe
     return {};
   }
   const std::size_t violations = locked([&] { return check_.violations(); });
-  if (members.size() > 1) write_own_key();
+  if (members.size() > 1) write_own_keys();
   Inquiry inquiry{members, {.is_local = true}};
-  const std::vector<Doubt> doubts = inquire_now(inquiry);
+  std::vector<Doubt> doubts = inquire_now(inquiry);
+  // If a majority is behind, the nodes that are not seem to differ.
+  const auto progress_of = [this](const nemesis::Node& node) { return locked([&] { return check_.progress(node); }); };
+  const Duration furthest = progress_of(std::ranges::max(members, {}, progress_of));
+  const auto is_ahead = [&](const Doubt& one) { return progress_of(one.node) == furthest; };
+  if (!std::ranges::all_of(doubts, is_ahead)) std::erase_if(doubts, is_ahead);
   const bool has_violation = locked([&] { return check_.violations(); }) > violations;
   std::vector<MemberProgress> progress;
   for (const auto& [node, keys, error, revision, listed, leads] : inquiry.audit.replicas) {

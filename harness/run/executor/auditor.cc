@@ -64,6 +64,7 @@ void Auditor::start() {
 }
 
 void Auditor::stop() {
+  if (!run_.must_end() && !failure()) checkpoint(/*is_caught_up=*/false);
   await_doubts();
   must_stop_ = true;
   const std::exception_ptr failed = failure();
@@ -88,8 +89,9 @@ void Auditor::checkpoint(bool is_caught_up) {
   wants_own_keys_ = is_caught_up;
   awaits_checkpoint_ = true;
   task_->wake();
-  for (const Time deadline = run_.now() + 1s; awaits_checkpoint_ && run_.now() < deadline;)
-    run_.environment.scheduler.sleep(1ms);
+  const Time deadline = run_.now() + 1s;
+  for (Duration pause = 0ms; awaits_checkpoint_ && run_.now() < deadline; pause = 1ms)
+    run_.environment.scheduler.sleep(pause);
 }
 
 void Auditor::hold(bool is_held) {
@@ -146,7 +148,7 @@ void Auditor::observe(const checker::Event& event) {
 nemesis::Nodes Auditor::readable_nodes() const {
   const nemesis::Cluster& cluster = run_.environment.cluster;
   const nemesis::Roster roster = run_.faults.roster();
-  nemesis::Nodes absent = run_.faults.damaged();
+  nemesis::Nodes absent;
   for (const FaultState& fault : run_.faults.active()) {
     if (nemesis::effect_of(fault.step.fault) == nemesis::Effect::frozen)
       absent.insert(fault.aim.nodes.begin(), fault.aim.nodes.end());
@@ -178,7 +180,7 @@ Scheduler::Time Auditor::work() {
       return readable.contains(one.first) && one.second.first_write.key.empty() && now() > one.second.since + 20ms;
     });
   });
-  if (lacks_write && is_busy && has_local_reads_ && run_.environment.cluster.leader()) write_own_key();
+  if (lacks_write && is_busy && has_local_reads_ && run_.environment.cluster.leader()) write_own_keys();
   const nemesis::Nodes pending = audit_due_nodes(readable, is_busy || is_checkpoint);
   const bool may_add = is_checkpoint ? wants_own_keys_ || batches_ == 0
                                      : is_busy && pending.empty() && run_.environment.cluster.leader();
@@ -199,7 +201,7 @@ nemesis::Nodes Auditor::audit_due_nodes(const nemesis::Nodes& readable, bool may
   std::map<nemesis::Node, Due> due = locked([&] { return due_; });
   std::erase_if(due, [&](const auto& one) { return !readable.contains(one.first); });
   const SeenWrite newest = locked([&] { return newest_write_; });
-  nemesis::Nodes pending, tried, ready;
+  nemesis::Nodes pending, tried, ready, lagging;
   std::vector<std::string> keys{newest.key};
   for (const auto& [node, state] : due) {
     pending.insert(node);
@@ -213,14 +215,22 @@ nemesis::Nodes Auditor::audit_due_nodes(const nemesis::Nodes& readable, bool may
   if (tried.empty()) return pending;
 
   checker::Audit audit{.is_local = has_local_reads_};
-  read(tried, keys, audit, /*lists_members=*/false);
+  std::vector<Doubt> doubts = read(tried, keys, audit, /*lists_members=*/false);
+  // A value that was written twice, or deleted since, shows no progress. It is enough that the values are current.
+  const auto has_caught_up = [&](const nemesis::Node& node) {
+    const SeenWrite& awaited = due.at(node).first_write.key.empty() ? newest : due.at(node).first_write;
+    return std::ranges::count(doubts, node, &Doubt::node) == 0 ||
+           locked([&] { return check_.progress(node); }) >= awaited.began;
+  };
   for (const checker::Replica& replica : audit.replicas) {
-    const SeenWrite& awaited = due.at(replica.node).first_write.key.empty() ? newest : due.at(replica.node).first_write;
-    if (has_local_reads_ ? locked([&] { return check_.progress(replica.node); }) >= awaited.began
-                         : replica.error.empty())
+    if (!replica.error.empty()) continue;
+    if (!has_local_reads_ || has_caught_up(replica.node)) {
       ready.insert(replica.node);
+    } else if (const Due& state = due.at(replica.node); state.pause > 0s && !state.was_read_while_lagging) {
+      lagging.insert(replica.node);
+    }
   }
-  std::vector<Doubt> doubts;
+  doubts.clear();
   nemesis::Nodes compared = ready;
   if (!ready.empty()) {
     std::vector<std::string> more = choose_keys(routine_keys, routine_bytes);
@@ -244,7 +254,12 @@ nemesis::Nodes Auditor::audit_due_nodes(const nemesis::Nodes& readable, bool may
       Due& state = due_.at(node);
       if (state.since != due.at(node).since || state.first_write.key != due.at(node).first_write.key) continue;
       const auto replica = std::ranges::find(audit.replicas, node, &checker::Replica::node);
-      state.was_read = ready.contains(node) && replica->error.empty();
+      // A node that is past its event may lag behind the load for ever. Any other doubt needs another read.
+      const auto is_unexplained = [&](const Doubt& one) {
+        return one.node == node && !one.key.empty() && (!may_write || check_.progress(node) <= state.since);
+      };
+      state.was_read = ready.contains(node) && replica->error.empty() && std::ranges::none_of(doubts, is_unexplained);
+      state.was_read_while_lagging |= lagging.contains(node);
       state.pause = std::clamp<Duration>(3 * state.pause, 8ms, 400ms);
       state.next = now() + state.pause;
       if (!state.was_read || (state.first_write.key.empty() && has_local_reads_)) continue;
@@ -253,7 +268,17 @@ nemesis::Nodes Auditor::audit_due_nodes(const nemesis::Nodes& readable, bool may
     }
   });
   if (!doubts.empty()) investigate(compared, std::move(doubts), may_write);
+  if (!lagging.empty()) audit_lagging_nodes(lagging);
   return pending;
+}
+
+// Such a node may catch up only through a snapshot, which repairs it. Until then, it must hold some earlier state.
+void Auditor::audit_lagging_nodes(const nemesis::Nodes& nodes) {
+  std::vector<std::string> keys = choose_keys(routine_keys, routine_bytes);
+  locked([&] { return std::erase_if(keys, [this](const std::string& key) { return !check_.writes().follows(key); }); });
+  checker::Audit audit{.is_local = true};
+  if (!keys.empty() && options_.is_linearizable)
+    investigate(nodes, read(nodes, keys, audit, /*lists_members=*/false), /*may_write=*/false);
 }
 
 void Auditor::investigate(const nemesis::Nodes& nodes, std::vector<Doubt> doubts, bool may_write) {
@@ -264,11 +289,13 @@ void Auditor::investigate(const nemesis::Nodes& nodes, std::vector<Doubt> doubts
     inquiry.only = doubts;
     return !doubts.empty();
   };
-  // Replicas that merely differ must first show a write that is later than the difference.
-  const auto differs = [&](const Doubt& one) {
-    return !options_.is_linearizable || !locked([&] { return check_.writes().follows(one.key); });
+  // Replicas that merely differ must first show a write that is later than the difference. That write could spoil a
+  // race, but a difference that outlasts the faults is worth it.
+  const auto needs_write = [&](const Doubt& one) {
+    return (!options_.is_linearizable || !locked([&] { return check_.writes().follows(one.key); })) &&
+           (may_write || (now() > one.since + 30ms && !run_.has_active_fault()));
   };
-  if (std::ranges::none_of(doubts, &Doubt::is_beyond_lag) && std::ranges::any_of(doubts, differs) && may_write) {
+  if (std::ranges::none_of(doubts, &Doubt::is_beyond_lag) && std::ranges::any_of(doubts, needs_write)) {
     inquiry.only = doubts;
     doubts = inquire(inquiry, 100ms, must_end);
   }
@@ -313,17 +340,13 @@ void Auditor::repeat_outdated_read() {
 
 // The load soon overwrites its keys. These stay, so that the log and each snapshot hold some.
 void Auditor::add_own_keys() {
-  constexpr std::uint64_t large_bytes = 8 << 10;
-  const Target& target = run_.target;
+  using enum OwnKey;
   // Other scripts may count the entries of the log.
   if (!run_.script.has_load && !script::has_step<script::Bulk>(run_.script)) return;
-  const bool is_first = batches_++ == 0;
-  for (int round = is_first ? 2 : 1; round > 0 && !write_own_key().empty(); --round) {
-    write_own_key({false, false});
-    if (can_delete(target)) write_own_key({false, true});
-    if (batches_ % 4 == 1 && round == 1) write_own_key({false}, std::min(large_bytes, max_value_bytes(target)));
-  }
-  next_batch_ = now() + std::min<Duration>(batches_ * 100ms, 10s);
+  std::vector<OwnKey> keys{once, deleted, twice};
+  if (batches_++ % 4 == 0) keys.insert(keys.end(), {large, deleted, twice});
+  write_own_keys(keys);
+  next_batch_ = now() + std::min<Duration>(batches_ * 500ms, 10s);
 }
 
 }  // namespace ordeal::harness

@@ -41,7 +41,7 @@ class Auditor {
 
   // The background task. start() does nothing for a directed test, whose every request matters.
   void start();
-  void stop();          // first lets it settle a doubt
+  void stop();          // first lets it read the due nodes, and settle a doubt
   void await_doubts();  // without the task, it repeats an outdated read itself
   // For a moment without a race: lets it read the due nodes. With `is_caught_up`, it may add keys of its own.
   void checkpoint(bool is_caught_up);
@@ -69,8 +69,10 @@ class Auditor {
     Duration since{0};
     SeenWrite first_write{};  // that began after the event; without a key: none was acknowledged yet
     bool was_read = false;    // without such a write
+    bool was_read_while_lagging = false;
     Duration pause{0}, next{0};
   };
+  enum class OwnKey : std::uint8_t { once, twice, deleted, large };
   // Reads that are repeated until no doubt is left, or the bound has passed.
   struct Inquiry {
     nemesis::Nodes nodes;
@@ -85,6 +87,7 @@ class Auditor {
   Time work();
   nemesis::Nodes readable_nodes() const;
   nemesis::Nodes audit_due_nodes(const nemesis::Nodes& readable, bool may_write);
+  void audit_lagging_nodes(const nemesis::Nodes& nodes);
   void investigate(const nemesis::Nodes& nodes, std::vector<Doubt> doubts, bool may_write);
   void repeat_outdated_read();
   void add_own_keys();
@@ -96,7 +99,7 @@ class Auditor {
   std::vector<Doubt> read(const nemesis::Nodes& nodes, const std::vector<std::string>& keys, checker::Audit& audit,
                           bool lists_members, const nemesis::Node& witness = {});
   std::vector<Doubt> inquire(Inquiry& inquiry, Duration limit, const std::function<bool()>& must_end);
-  std::string write_own_key(std::initializer_list<bool> deletes = {false}, std::uint64_t bytes = 0);
+  std::string write_own_keys(const std::vector<OwnKey>& keys = {OwnKey::once});
 
   // audit_steps.cc
   std::vector<Doubt> inquire_now(Inquiry& inquiry);

@@ -26,16 +26,25 @@
 namespace ordeal::harness {
 namespace {
 
-// The keys that a final read covers with a transaction. An adapter may store what it implements natively anywhere.
-std::vector<std::string> keys_of_transaction(const workloads::Operation& read, const ClientSpec& client) {
-  const bool is_native = read.adapter_f != nullptr && std::ranges::count(client.operations, read.adapter_f) > 0;
-  const workloads::Step first = read.f == "txn" || read.steps == nullptr ? read : read.steps(read, {});
-  const auto* request = std::get_if<workloads::Operation>(&first);
-  if (is_native || request == nullptr || request->f != "txn") return {};
-  std::vector<std::string> keys;
-  for (const checker::Value& access : *request->value.get_if<checker::List>())
-    keys.push_back(unquoted(access.get_if<checker::List>()->at(1)));
-  return keys;
+// Adds the stored keys that a final read would request if they were all absent. It stops early once there are many. An
+// adapter may store what it implements natively anywhere.
+void add_stored_keys(const workloads::Operation& read, const ClientSpec& client, std::vector<std::string>& keys) {
+  constexpr std::size_t many = 256;
+  const bool is_native = (read.adapter_f != nullptr && std::ranges::count(client.operations, read.adapter_f) > 0) ||
+                         (read.steps != nullptr && client.running && client.running->does_itself(read.adapter_name()));
+  if (is_native) return;
+  const bool has_steps = read.steps != nullptr && read.f != "txn";
+  for (std::vector<workloads::Outcome> answers;; answers.push_back({checker::EventType::ok, {}, ""})) {
+    const workloads::Step step = has_steps ? read.steps(read, answers) : read;
+    const auto* request = std::get_if<workloads::Operation>(&step);
+    if (request != nullptr && request->f == "txn") {
+      for (const checker::Value& access : *request->value.get_if<checker::List>())
+        keys.push_back(unquoted(access.get_if<checker::List>()->at(1)));
+    }
+    if (request == nullptr || request->f != "read" || request->key.empty()) return;
+    keys.push_back(request->key);
+    if (!has_steps || keys.size() >= many) return;
+  }
 }
 
 // Lets an audit ask for the final reads while the load runs.
@@ -325,10 +334,9 @@ checker::Process ClusterClients::auditor_process() {
 std::vector<std::string> ClusterClients::other_keys() const {
   std::vector<std::string> keys;
   if (!generator_ || !has_other_keys_) return keys;
-  for (const workloads::Operation& read : generator_->final_reads()) {
-    if (read.f == "read" && read.steps == nullptr && !read.key.empty()) keys.push_back(read.key);
-    std::ranges::move(keys_of_transaction(read, session_.target().client), std::back_inserter(keys));
-  }
+  for (const workloads::Operation& read : generator_->final_reads())
+    add_stored_keys(read, session_.target().client, keys);
+  std::ranges::reverse(keys);  // the newest last
   return keys;
 }
 
