@@ -158,6 +158,26 @@ class Nats(unittest.TestCase):
         self.assertIn(result, ("fail", "info"))
         self.assertEqual(received, b"")
 
+    def test_a_backup_keeps_the_chunks_that_overtake_the_response(self) -> None:
+        def serve(early: int) -> None:
+            with contextlib.suppress(OSError), listener.accept()[0] as connection, connection.makefile("rb") as lines:
+                connection.sendall(b'INFO {"version":"2.12.1"}\r\nPONG\r\n')
+                for request in (line.split() for line in lines if line.startswith(b"HPUB")):
+                    body = lines.read(int(request[-1]) + 2).partition(b"\r\n\r\n")[2]
+                    chunks = [b"one", b"two", b""] if b"SNAPSHOT" in request[1] else []
+                    messages = [(json.loads(body)["deliver_subject"].encode(), chunk) for chunk in chunks]
+                    messages.insert(early, (request[2], b'{"config":{},"state":{}}'))
+                    for subject, data in messages:
+                        connection.sendall(b"MSG %s 1 %d\r\n%s\r\n" % (subject, len(data), data))
+
+        for early in range(4):
+            with socket.create_server(("127.0.0.1", 0)) as listener, tempfile.NamedTemporaryFile() as backup:
+                threading.Thread(target=serve, args=(early,), daemon=True).start()
+                call = {"f": "probe", "value": ["save", backup.name], "timeout": 5000,
+                        "endpoint": f"127.0.0.1:{listener.getsockname()[1]}"}
+                self.assertEqual(outcome("nats.py", call, []).split()[0], "ok", early)
+                self.assertEqual(Path(backup.name).read_bytes().partition(b"\n")[2], b"onetwo", early)
+
 
 class ZooKeeper(unittest.TestCase):
     @staticmethod
