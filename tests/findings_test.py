@@ -81,7 +81,7 @@ class KnownFailures(Findings):
                 ("warns", ["warns", "forgets"], "linearizable/lost-write/nodes"),
                 ("warns", ["warns", "panics-at-restart"], "exits/panic-assignment-to-entry-in-nil-map/nodes"),
                 ("warns", ["warns", "leaderless"], "liveness/no-recovery/nodes"),
-                ("sometimes-stale", ["sometimes-stale", "forgets"], "linearizable/lost-write/no-fault"),
+                ("sometimes-stale", ["sometimes-stale", "forgets"], "linearizable/lost-write/nodes"),
                 ("panics-at-restart", ["leaderless"], "liveness/no-recovery/nodes"),
                 ("leaderless", ["panics-at-restart"], "exits/panic-assignment-to-entry-in-nil-map/nodes"),
                 ("crashes-once", ["crashes-once", "read-only"], "final-write/no-fault")]:
