@@ -240,7 +240,7 @@ TEST_F(ScenarioCommand, AfterAnUnexpectedResponseTheStepsGoOnAndTheDeclaredModel
   const EndedProgram allowed = ordeal({"scenario", name, "--target", weak});
   // The model allows the stale read, but not that the members stay apart.
   EXPECT_EQ(allowed.exit_code, 1) << allowed.output;
-  EXPECT_THAT(allowed.output, AllOf(HasSubstr(" unavailable "), HasSubstr("convergence: n"), Not(HasSubstr("stale"))));
+  EXPECT_THAT(allowed.output, AllOf(HasSubstr(" invalid "), HasSubstr("audit: n"), Not(HasSubstr("stale"))));
 }
 
 TEST_F(ScenarioCommand, AWaitThatTimesOutIsUnavailableOnlyIfAConnectedMajorityGivesNoService) {
