@@ -2,7 +2,8 @@
 """Measures how often a generated test fails after one server has damaged its own state (damage.patch).
 
 A case is EVENT-DAMAGE, such as restart-lose. The target has no state hash, like most real systems. A run counts only if
-the damage happened. Exits with 1 if a run fails without damage, or if too few damaged runs fail.
+the damage happened. Exits with 1 if a run fails without damage, or if too few runs with a damaged member fail: ordeal
+sends no request to a server that has been removed.
 """
 import argparse
 import itertools
@@ -31,6 +32,7 @@ class Run:
     test: str
     code: int
     damage: str  # the line that the server logged; empty: there was none
+    was_removed: bool  # the server knew, when it did the damage, that it was no member
 
 
 def simulate(options: argparse.Namespace, case: str, generator: str, seed: int) -> Run:
@@ -44,9 +46,10 @@ def simulate(options: argparse.Namespace, case: str, generator: str, seed: int) 
         result = subprocess.run(command, cwd=directory, capture_output=True, text=True)
         if result.returncode > 2:
             sys.exit(result.stderr)
-        lines = [line for log in Path(directory).glob("run/nodes/*/std*.log")
-                 for line in log.read_text(errors="replace").splitlines() if "damaged on request" in line]
-    return Run(case, f"{generator} --seed {seed}", result.returncode, "".join(lines[:1]))
+        log = "".join(file.read_text(errors="replace") for file in Path(directory).glob("run/nodes/*/stderr.log"))
+    before, damage, after = log.partition("damaged on request")
+    return Run(case, f"{generator} --seed {seed}", result.returncode, damage + after.partition("\n")[0],
+               bool(damage) and "this server was removed" in before.rpartition("configuration of entry")[2])
 
 
 def main() -> int:
@@ -57,7 +60,7 @@ def main() -> int:
     parser.add_argument("--seeds", type=int, default=4, help="for each case and generator")
     parser.add_argument("--first-seed", type=int, default=1, help="each case begins where the last one has ended")
     parser.add_argument("--no-local-reads", action="store_true")
-    parser.add_argument("--goal", type=int, default=80, help="percentage of the damaged runs that must fail")
+    parser.add_argument("--goal", type=int, default=80, help="percentage of damaged members that must be noticed")
     parser.add_argument("--jobs", type=int, default=2)
     options = parser.parse_args()
     doctor = subprocess.run([options.bin / "ordeal", "doctor"], capture_output=True)
@@ -76,12 +79,14 @@ def main() -> int:
         runs += batch
     for run in runs:
         if bool(run.damage) != (run.code == 1):
-            print(f"  {run.case}, {run.test}: exit code {run.code}; {run.damage or 'no damage'}")
+            print(f"  {run.case}, {run.test}: exit code {run.code}; {run.damage or 'no damage'}"
+                  + ", after its removal" * run.was_removed)
     damaged = [run for run in runs if run.damage]
     noticed = sum(run.code == 1 for run in damaged)
     alarms = sum(run.code == 1 for run in runs) - noticed
     print(f"{noticed} of {len(damaged)} damaged runs failed, and {alarms} of the {len(runs) - len(damaged)} others")
-    return int(alarms > 0 or not damaged or 100 * noticed < options.goal * len(damaged))
+    failures = [run.code == 1 for run in damaged if not run.was_removed]
+    return int(alarms > 0 or not failures or 100 * sum(failures) < options.goal * len(failures))
 
 
 if __name__ == "__main__":
