@@ -22,7 +22,8 @@
 // Which nodes are healthy, and since when, is decided in cluster_health.h. A wait counts only while a client wants to
 // write and the harness was awake: of each silence between two recorded events at most one second counts. And it counts
 // only if at least three writes failed or timed out meanwhile at healthy nodes, and writes still fail or hang there
-// when the bound has passed: clients that all use a stopped leader or a removed node have asked nobody else.
+// when the bound has passed: clients that all use a stopped leader or a removed node have asked nobody else. Clients
+// with a long timeout send few writes, so a single one suffices if it began after the third and hung for another.
 //
 // Waits beyond the bound in which no majority stayed whole for long enough are not judged; the summary names their
 // length and the reason. Time in which writes succeeded is judged whatever was struck. If more than half of the load

@@ -38,6 +38,10 @@ class Story {
     for (int i = clients; i > 0; --i) client(to, "write", EventType::info, process_ - i + 1, node);
     return *this;
   }
+  Story& hangs_at(const std::string& node, double from) {
+    client(from, "write", EventType::invoke, ++process_, node);
+    return *this;
+  }
   Story& refusals(const std::string& node, const std::string& error, double from, double to) {
     for (double time = from; time < to; time += 0.1) {
       client(time, "write", EventType::invoke, 98, node);
@@ -360,6 +364,22 @@ TEST(AvailabilityAfterAKill, IsNotDemandedForTheTimeInWhichClientsAskOnlyTheKill
   Story story(3);
   story.writes(0, 20).strike(20, 1, "kill", {"n1"}).timeouts_at("n1", "n1", 1, 20, 34);
   EXPECT_EQ(story.refusals("n2", "not-leader", 34, 35).writes(35, 40).ends(40).verdict, Verdict::valid);
+}
+
+TEST(AvailabilityAfterAPause, IsMissedIfAWriteHangsThatBeganAfterTheTimeForAnElection) {
+  const struct {
+    const char* node;
+    double from, to;
+    Verdict verdict;
+  } table[] = {{"n2", 13, 21, Verdict::unavailable},
+               {"n2", 3.1, 21, Verdict::valid},
+               {"n1", 13, 21, Verdict::valid},
+               {"n2", 7, 12, Verdict::valid}};
+  for (const auto& [node, from, to, verdict] : table) {
+    Story story(3);
+    story.writes(0, 3).strike(3, 1, "pause", {"n1"}).hangs_at("n1", 3).reads(3, from).hangs_at(node, from);
+    EXPECT_EQ(story.reads(from, to).heal(to, 1).writes(to, 60).ends(60).verdict, verdict) << node << ' ' << from;
+  }
 }
 
 TEST(AvailabilityAfterAnElection, IsDemandedOnlyWhileVotersAreAskedToWrite) {

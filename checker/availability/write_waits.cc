@@ -134,19 +134,29 @@ bool WriteWaits::writes_still_fail() const {
          });
 }
 
+// An earlier write may have been forwarded to the old leader, and then shows nothing about the new one.
+bool WriteWaits::has_late_hanging_write(const Moment& since) const {
+  return !group_ && now_.wanted - since.wanted > conditions_.within && std::ranges::any_of(open_, [&](const auto& one) {
+    const auto& [node, invoked] = one.second;
+    return invoked - since.time > conditions_.settled && now_.time - invoked > conditions_.settled && is_healthy(node);
+  });
+}
+
 void WriteWaits::check_bound() {
   // A group may get so few writes that each of them meets another election.
   const std::uint64_t min_failures = group_ ? 10 : 3;
-  if (!conditions_.is_under_load || !healthy_ || failures_since(wait_.from) < min_failures || !writes_still_fail())
-    return;
+  if (!conditions_.is_under_load || !healthy_) return;
   const Moment& began = healthy_since();
+  const bool hangs = has_late_hanging_write(began);
+  if (!hangs && (failures_since(wait_.from) < min_failures || !writes_still_fail())) return;
   const char* quorum = healthy_->is_one_majority ? "a majority" : "every necessary quorum";
-  if (now_.wanted - began.wanted > conditions_.within && failures_since(began) >= min_failures) {
+  if (hangs || (now_.wanted - began.wanted > conditions_.within && failures_since(began) >= min_failures)) {
     report(began.time,
            fmt::format("for {:.1f} s, from {:.3f} s to {:.3f} s, although {} ({}) was up and connected ({} writes "
-                       "failed or timed out; the limit is {:.1f} s)",
+                       "failed or timed out{}; the limit is {:.1f} s)",
                        seconds(now_.time - began.time), seconds(began.time), seconds(now_.time), quorum,
-                       fmt::join(healthy_->names, ", "), failures_since(began), seconds(conditions_.within)));
+                       fmt::join(healthy_->names, ", "), failures_since(began), hangs ? ", and at least one hung" : "",
+                       seconds(conditions_.within)));
   } else if (wait_.overdue > conditions_.within) {
     report(wait_.from.time,
            fmt::format("from {:.3f} s to {:.3f} s ({} writes failed or timed out), although {} was up and connected "

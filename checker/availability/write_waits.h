@@ -88,6 +88,7 @@ class WriteWaits {
   const Moment& healthy_since() const;
   bool is_healthy(const std::string& node) const;
   bool writes_still_fail() const;
+  bool has_late_hanging_write(const Moment& since) const;
   void check_bound();
   void report(Duration from, const std::string& evidence);
   void leave_unchecked(const std::map<std::string, Duration>& causes);
