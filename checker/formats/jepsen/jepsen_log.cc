@@ -8,7 +8,9 @@
 #include "checker/formats/event_fields.h"
 #include "checker/formats/jepsen/edn_forms.h"
 #include "checker/formats/json/json_lines.h"
+#include "checker/formats/json/json_value.h"
 #include "checker/formats/text/cursor.h"
+#include "checker/formats/text/cut_text.h"
 
 namespace ordeal::checker {
 namespace {
@@ -132,10 +134,27 @@ std::string_view line_at(std::string_view text, std::size_t begin) {
   return text.substr(begin, std::min(text.find_first_of(line_ends, begin), text.size()) - begin);
 }
 
+// Replaces each line of a log in JSON by its logger and its message. The last line may have been cut short.
+std::string as_text_log(std::string_view json, const std::string& file_name, ReadMemory memory) {
+  std::string text;
+  for (std::size_t begin = 0, number = 0; begin < json.size(); ++number, text += '\n') {
+    const std::string_view line = json.substr(begin, json.find('\n', begin) - begin);
+    begin += line.size() + 1;
+    if (begin > json.size() && is_cut_json(line)) break;
+    Cursor cursor(line, file_name, number, memory);
+    const Value record = line.starts_with('{') ? parse_json(cursor) : Value();
+    const std::string message = record.text_at("message");
+    text +=
+        record.is_nil() ? std::string(line) : fmt::format("{} {}", record.text_at("logger_name"), line_at(message, 0));
+  }
+  return text;
+}
+
 }  // namespace
 
 HistoryFile read_jepsen_log(std::string_view original, const std::string& file_name, ReadMemory memory) {
-  const std::string text = without_colours(original);
+  const std::string text =
+      without_colours(original.starts_with('{') ? as_text_log(original, file_name, memory) : original);
   HistoryFile file{.events = {}, .format = "Jepsen's text log", .nil_reads_say_nothing = true};
   std::size_t passed_over = 0;
   Cursor cursor(text, file_name, 0, memory);

@@ -59,6 +59,8 @@ TextFormat text_format(std::string_view head, const std::string& file_name) {
   cursor.take_while(is_space);
   if (cursor.at_end()) return TextFormat::blank;
   const char first = cursor.peek();
+  if (first == '{' && head.find("\"logger_name\"") != head.npos && head.find("\"jepsen.") != head.npos)
+    return TextFormat::jepsen_log;
   // The first name of JSON is in quotes, and that of EDN is a keyword.
   const std::size_t name = head.find_first_not_of("[{ \t\r\n");
   if ((first == '{' || first == '[') && (name == head.npos ? first == '{' : head[name] == '"'))
