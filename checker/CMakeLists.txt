@@ -165,6 +165,7 @@ ordeal_library(checker_formats
     formats/json/json_lines.cc
     formats/foreign/etcd_report.cc
     formats/foreign/etcd_history.cc
+    formats/json/foreign_time.cc
     formats/json/json_document.cc
     formats/text/text_format.cc
     formats/piece_reader.cc

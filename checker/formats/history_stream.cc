@@ -111,17 +111,38 @@ class HistoryInput {
   }
 
  private:
-  // Holding the events saves the time of parsing them in each pass, but takes several times the size of the file.
-  bool is_long() {
+  bool has_at_least(std::uint64_t size) {
     PieceReader pieces(bytes_);
-    while (pieces.offset() < 32 * mebibyte && pieces.more()) pieces.consume(pieces.available().size());
-    return pieces.offset() >= 32 * mebibyte;
+    while (pieces.offset() < size && pieces.more()) pieces.consume(pieces.available().size());
+    const bool has_them = pieces.offset() >= size;
+    bytes_.rewind();
+    return has_them;
+  }
+
+  // The reader of other programs' logs knows more words for operations and outcomes, but needs fifteen times the size
+  // of the file. So a long file is streamed if both readers agree on its first lines.
+  ForeignTime time_for_streaming(const IgnoredFields& ignored) {
+    const std::string_view lines = std::string_view(head_).substr(0, head_.rfind('\n') + 1);
+    ForeignTime time = foreign_time_in(lines, file_name_);
+    if (time.name.empty() || std::ranges::count(ignored, time.name) > 0 || !has_at_least(4 * mebibyte)) return {};
+    std::vector<FieldMapping> fields;
+    for (const std::string& name : ignored) fields.push_back({.role = Role::ignore, .path = name});
+    const std::optional<HistoryFile> log = read_foreign_history({{file_name_, lines}}, file_name_, fields, memory_);
+    TextBytes bytes(lines);
+    JsonLinesStream stream(bytes, file_name_, PieceReader::default_size, memory_, ignored, time);
+    const auto agree = [](const Event& one, const Event& other) {
+      const bool is_result = one.type == EventType::ok && only_asks(one.f);
+      return one.type == other.type && one.f == other.f && (!is_result || one.value == other.value);
+    };
+    return log && std::ranges::equal(log->events, read_in_full(stream).events, agree) ? time : ForeignTime();
   }
 
   std::unique_ptr<HistoryStream> open_by_format(const IgnoredFields& ignored) {
     const TextFormat format = text_format(head_, file_name_);
     if (format == TextFormat::json_lines) return open_lines(ignored);
-    if (format == TextFormat::edn && is_long()) return stream_edn(bytes_, file_name_, memory_, ignored);
+    // Holding the events saves the time of parsing them in each pass, but takes several times the size of the file.
+    if (format == TextFormat::edn && has_at_least(32 * mebibyte))
+      return stream_edn(bytes_, file_name_, memory_, ignored);
     return held(read_history(text(), file_name_, memory_, ignored));
   }
 
@@ -152,9 +173,13 @@ class HistoryInput {
 
   // Parses the first lines, at least one, so that it throws if they are another program's.
   std::unique_ptr<HistoryStream> open_lines(IgnoredFields ignored) {
-    if (head_.size() == judged_bytes && head_.find('\n', head_.find('{')) != std::string::npos)
+    ForeignTime time;
+    if (head_.size() == judged_bytes && head_.find('\n', head_.find('{')) != std::string::npos) {
       add_constant_fields(ignored);
-    auto lines = std::make_unique<JsonLinesStream>(bytes_, file_name_, PieceReader::default_size, memory_, ignored);
+      time = time_for_streaming(ignored);
+    }
+    auto lines =
+        std::make_unique<JsonLinesStream>(bytes_, file_name_, PieceReader::default_size, memory_, ignored, time);
     lines->count_while_reading();
     lines->for_each([left = std::ranges::count(head_, '\n') + 1](const Event&) mutable { return --left > 0; });
     return lines;

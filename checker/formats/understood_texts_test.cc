@@ -141,6 +141,47 @@ TEST(UnderstoodTexts, AreStreamedIfAFurtherFieldIsTheSameInEveryLine) {
   }
 }
 
+// More than 4 MiB of operations; `time` formats the number of an event.
+std::string long_lines(const char* time, const char* f = "write") {
+  std::string text;
+  for (int event = 0; event < 80'000; ++event) {
+    text += fmt::format(R"({{"process":0,"type":"{}","f":"{}","value":1,{}}}{})", event % 2 == 0 ? "invoke" : "ok", f,
+                        fmt::format(fmt::runtime(time), event), event % 3 == 0 ? " \n" : "\n");  // for both parsers
+  }
+  return text;
+}
+
+TEST(UnderstoodTexts, AreStreamedWhateverTheNameAndTheFormOfTheirTimes) {
+  const struct {
+    const char* time;
+    std::int64_t first, step;
+  } table[] = {{R"("timestamp":17900000000000{:05})", 1'790'000'000'000'000'000, 1},
+               {R"("time":1790000000.0000{:05})", 1'790'000'000'000'000'000, 1},
+               {R"("ts":1790000000000.{:05})", 1'790'000'000'000'000'000, 10},
+               {R"("timestamp":"1970-01-01T00:00:01.{:05}Z")", 1'000'000'000, 10'000}};
+  for (const auto& [time, first, step] : table) {
+    const std::string text = long_lines(time);
+    TextBytes bytes(text);
+    const auto history = open_history(bytes, "h");
+    EXPECT_EQ(history->format(), "JSON Lines") << time;
+    std::int64_t right = 0;
+    history->for_all([&, first = first, step = step](const Event& event) {
+      right += event.time.count() == first + right * step ? 1 : 0;
+    });
+    EXPECT_EQ(right, 80'000) << time;
+  }
+  EXPECT_EQ(understood(long_lines(R"("ts":1{:05})", "set")).events.front(), "0 invoke write 1");
+}
+
+TEST(UnderstoodTexts, AreWhatJepsenLogsAsJson) {
+  EXPECT_THAT(understood(R"({"message":"0\t:invoke\t:write\t3","logger_name":"jepsen.util"}
+{"message":"1\t:invoke\t:read\tnil\n2\t:invoke\t:read\tnil","logger_name":"demo.db"}
+{"message":"0\t:ok\t:write\t3","logger_name":"jepsen.util"}
+{"message":"0\t:inv)")
+                  .events,
+              ElementsAre("0 invoke write 3", "0 ok write 3"));
+}
+
 TEST(UnderstoodTexts, NumberTheirEventsThemselvesOrNot) {
   const auto indices = [](const std::string& text) {
     TextBytes bytes(text);

@@ -42,13 +42,16 @@ std::string write_json_line(const Event& event) {
   return out + '}';
 }
 
-Event parse_json_event(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored) {
+Event parse_json_event(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored,
+                       const ForeignTime& time) {
   const std::size_t event_at = cursor.at();
   EventBuilder builder;
   std::optional<std::string> other;  // the name of a field that would be dropped
   parse_json_fields(cursor, [&](const std::string& name, std::size_t name_at) {
-    const EventField field = event_field_named(name);
-    if (field == EventField::none) {
+    const bool is_foreign_time = !time.name.empty() && name == time.name;
+    const EventField field = is_foreign_time ? EventField::time : event_field_named(name);
+    if (field == EventField::time && !time.name.empty() && !is_foreign_time) other = name;
+    if (field == EventField::none || other == name) {
       cursor.expect_document();  // as in {"test": "mine", "history": [...]}, which another reader handles
       if (!parse_json(cursor).is_nil() && !is_irrelevant_field(name, ignored)) other = name;
       cursor.expect_document(false);
@@ -56,7 +59,15 @@ Event parse_json_event(Cursor& cursor, std::uint64_t next_index, const IgnoredFi
     }
     if (builder.has(field)) cursor.fail_at(name_at, fmt::format("\"{}\" a second time", name), "unique field names");
     const std::size_t value_at = cursor.at();
-    builder.set(field, parse_json(cursor), cursor, value_at);
+    Value value = parse_json(cursor);
+    if (is_foreign_time && !value.is_nil()) {
+      // A double would round a precise time.
+      const std::string* text = value.get_if<std::string>();
+      const auto read = time.read(text != nullptr ? *text : cursor.text().substr(value_at, cursor.at() - value_at));
+      if (!read) throw NeedsMapping(cursor.message_at(value_at, in_words(value), "a time like those before it"));
+      value = read->count();
+    }
+    builder.set(field, std::move(value), cursor, value_at);
   });
   if (builder.has(EventField::process) && builder.has(EventField::client)) other = "client";
   if (builder.has(EventField::f) && builder.has(EventField::op)) other = "op";
@@ -68,8 +79,8 @@ Event parse_json_event(Cursor& cursor, std::uint64_t next_index, const IgnoredFi
   return event;
 }
 
-Event parse_json_line(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored) {
-  Event event = parse_json_event(cursor, next_index, ignored);
+Event parse_json_line(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored, const ForeignTime& time) {
+  Event event = parse_json_event(cursor, next_index, ignored, time);
   skip_json_blanks(cursor);
   if (!cursor.at_end()) cursor.fail("the end of the line after the event's '}'");
   return event;

@@ -13,6 +13,7 @@
 #include "checker/event.h"
 #include "checker/formats/event_fields.h"
 #include "checker/formats/history_reader.h"
+#include "checker/formats/json/foreign_time.h"
 #include "checker/formats/text/cursor.h"
 
 namespace ordeal::checker {
@@ -21,10 +22,12 @@ namespace ordeal::checker {
 std::string write_json_line(const Event& event);
 
 // Parses the object at the cursor. `next_index` is for an event without an index. Throws FormatError.
-Event parse_json_event(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored);
+Event parse_json_event(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored,
+                       const ForeignTime& time = {});
 
 // The same, but nothing may follow the object.
-Event parse_json_line(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored);
+Event parse_json_line(Cursor& cursor, std::uint64_t next_index, const IgnoredFields& ignored,
+                      const ForeignTime& time = {});
 
 // The warning for a last line that was cut short and is left out.
 std::string cut_line_warning(const FormatError& error, std::size_t line, std::size_t events);

@@ -19,10 +19,11 @@ constexpr std::size_t max_kept_bytes = std::size_t{4} << 20;
 }  // namespace
 
 JsonLinesStream::JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece, ReadMemory memory,
-                                 IgnoredFields ignored)
+                                 IgnoredFields ignored, ForeignTime time)
     : file_name_(std::move(file_name)),
       memory_(memory),
       ignored_(std::move(ignored)),
+      time_(std::move(time)),
       reader_(bytes, piece),
       batch_(largest_batch) {}
 
@@ -74,7 +75,7 @@ std::string_view JsonLinesStream::next_line(bool& complete) {
 Event JsonLinesStream::parse_here(std::string_view line) {
   Cursor cursor(line, file_name_, lines_, memory_);
   cursor.take_while([](char c) { return c == ' ' || c == '\t' || c == '\r'; });
-  return parse_json_line(cursor, next_index_, ignored_);
+  return parse_json_line(cursor, next_index_, ignored_, time_);
 }
 
 std::optional<Event> JsonLinesStream::scan_in_full() {
@@ -128,6 +129,7 @@ CompactEvent JsonLinesStream::compacted(const Event& event) {
 }
 
 const PlainTransaction* JsonLinesStream::next_transaction(Vocabulary& vocabulary) {
+  if (!time_.name.empty()) return nullptr;
   const char* const begin = reader_.available().data();
   const char* const end = transactions_.scan(begin, transaction_, vocabulary);
   if (end == nullptr) return nullptr;

@@ -21,9 +21,10 @@ class JsonLinesStream final : public HistoryStream {
  public:
   // `bytes` must outlive the stream and stand at their start.
   JsonLinesStream(ByteSource& bytes, std::string file_name, std::size_t piece = PieceReader::default_size,
-                  ReadMemory memory = {}, IgnoredFields ignored = {});
+                  ReadMemory memory = {}, IgnoredFields ignored = {}, ForeignTime time = {});
 
   const std::string& format() const override;
+  const HistoryNotes& notes() const override { return notes_; }
   std::span<const CompactEvent> next() override;
   void rewind() override;
   const Vocabulary& vocabulary() const override { return vocabulary_; }
@@ -57,9 +58,11 @@ class JsonLinesStream final : public HistoryStream {
   std::string file_name_;
   ReadMemory memory_;
   IgnoredFields ignored_;
+  ForeignTime time_;
+  HistoryNotes notes_{.time_field = time_.name.empty() ? "time" : time_.name};
   PieceReader reader_;
   Vocabulary vocabulary_;
-  JsonScanner scanner_{vocabulary_, ignored_};
+  JsonScanner scanner_{vocabulary_, ignored_, time_};
   JsonTransactions transactions_;
   PlainTransaction transaction_;
   std::vector<CompactEvent> batch_;

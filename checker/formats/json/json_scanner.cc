@@ -84,6 +84,21 @@ struct Fields {
     return true;
   }
 
+  void read(const ForeignTime& field, std::uint64_t& time_ns) {
+    std::string_view text;
+    const char* colon = has_more && !has(EventField::time) && *at == '"' ? scan_name(at, text) : nullptr;
+    if (colon == nullptr || *colon != ':' || text != field.name) return;
+    seen |= 1U << static_cast<unsigned>(EventField::time);
+    at = colon + 1;
+    read_value([&](const char* value) -> const char* {
+      text = {value, std::strspn(value, "0123456789.")};
+      const char* const end = *value == '"' ? scan_name(value, text) : value + text.size();
+      const auto time = end == nullptr ? std::nullopt : field.read(text);
+      if (time) time_ns = static_cast<std::uint64_t>(time->count());
+      return time ? end : nullptr;
+    });
+  }
+
   void read_value(const auto& scan_value) {
     take(at, " ");
     at = scan_value(at);
@@ -96,7 +111,7 @@ struct Fields {
 // Tries the fields in the order in which the recorder writes them, and again as long as that reads a further one.
 template <typename AnyEvent>
 const char* scan_event(const char* line, AnyEvent& event, JsonScanner::Texts& texts, const IgnoredFields& ignored,
-                       const auto& scan_value) {
+                       const ForeignTime& foreign_time, const auto& scan_value) {
   using enum EventField;
   if (!take(line, "{")) return nullptr;
   Fields fields{line};
@@ -108,7 +123,11 @@ const char* scan_event(const char* line, AnyEvent& event, JsonScanner::Texts& te
   for (unsigned before = ~0U; fields.has_more && (fields.skip(ignored) || fields.seen != before);) {
     before = fields.seen;
     fields.read(index, "\"index\":", digits(event.index));
-    fields.read(time, "\"time\":", digits(time_ns));
+    if (foreign_time.name.empty()) {
+      fields.read(time, "\"time\":", digits(time_ns));
+    } else {
+      fields.read(foreign_time, time_ns);
+    }
     fields.read(process, "\"process\":", digits(process_number));
     fields.read(type, "\"type\":", [&](const char* at) { return scan_type(at, event.type); });
     fields.read(f, "\"f\":", [&](const char* at) { return *at == '"' ? scan_name(at, texts.f) : nullptr; });
@@ -169,7 +188,7 @@ Number JsonScanner::Cache<Number>::number_of(std::string_view text, const auto& 
   const auto atom_of = [&](std::string_view text) {
     return atoms_.number_of(text, [&](std::string_view one) { return vocabulary_.atom(std::string(one)); });
   };
-  at = scan_event(at, event, last_, ignored_, [&](const char* value) {
+  at = scan_event(at, event, last_, ignored_, time_, [&](const char* value) {
     return scan_scalar_or_pair(value, [&](const char* scalar, int position) {
       return scan_scalar(scalar, position == 0 ? event.value : event.second, atom_of, Atom::integer);
     });
@@ -188,7 +207,7 @@ Number JsonScanner::Cache<Number>::number_of(std::string_view text, const auto& 
 
 const char* JsonScanner::scan_in_full(const char* at, Event& event) const {
   Texts texts;
-  at = scan_event(at, event, texts, ignored_, [&](const char* value) {
+  at = scan_event(at, event, texts, ignored_, time_, [&](const char* value) {
     return scan_scalar_or_pair(value, [&](const char* text, int position) {
       Value scalar;
       text = scan_scalar(text, scalar, [](std::string_view one) { return std::string(one); }, std::identity());

@@ -18,14 +18,15 @@
 
 #include "checker/compact_event.h"
 #include "checker/formats/history_reader.h"
+#include "checker/formats/json/foreign_time.h"
 
 namespace ordeal::checker {
 
 class JsonScanner {
  public:
   // Adds new words to `vocabulary`, which must outlive the scanner.
-  explicit JsonScanner(Vocabulary& vocabulary, IgnoredFields ignored = {})
-      : vocabulary_(vocabulary), ignored_(std::move(ignored)) {}
+  explicit JsonScanner(Vocabulary& vocabulary, IgnoredFields ignored = {}, ForeignTime time = {})
+      : vocabulary_(vocabulary), ignored_(std::move(ignored)), time_(std::move(time)) {}
 
   // Parses the line at `at` and returns where the next one begins; nullptr: refused, and `event` is undefined. A zero
   // byte must end the text, and PieceReader::padding bytes from there on must be readable.
@@ -58,6 +59,7 @@ class JsonScanner {
 
   Vocabulary& vocabulary_;
   IgnoredFields ignored_;
+  ForeignTime time_;
   Texts last_;
   Cache<KeyId> keys_;
   Cache<Atom> atoms_;
