@@ -55,6 +55,7 @@ void LeaseCheck::observe_fault(const Event& event) {
 void LeaseCheck::observe(const Event& event) {
   if (event.process == nemesis_process) return observe_fault(event);
   if (!event.key) return;
+  has_times_ |= event.time != Time(0);
   if (event.type == EventType::invoke) open_[event.process] = {{event.index}, event.time, {}, lease_ttl(event.value)};
   const auto open = open_.find(event.process);
   if (open == open_.end()) return;
@@ -144,7 +145,7 @@ std::vector<LeaseCheck::Violation> LeaseCheck::standing() const {
     const auto overlaps = [&](const auto& fault) {
       return fault.second.from <= span.to && span.from <= fault.second.to;
     };
-    if (violation.depends_on_time && std::ranges::any_of(clock_faults_, overlaps)) continue;
+    if (violation.depends_on_time && (!has_times_ || std::ranges::any_of(clock_faults_, overlaps))) continue;
     all.push_back(violation);
   }
   std::ranges::sort(all, {}, [](const Violation& one) { return one.culprit.place.completion; });
@@ -160,6 +161,8 @@ NamedViolations LeaseCheck::anomalies() const {
 Finding LeaseCheck::finding(const History& history) const {
   const std::vector<Violation> violations = standing();
   if (violations.empty()) {
+    if (!has_times_ && !leases_.empty())
+      return {"lease", Verdict::unknown, "the history has no times, so it cannot show how long a lease has lasted"};
     for (const auto& [key, lease] : leases_) {
       if (lease.ttl == 0s)
         return {"lease", Verdict::unknown, fmt::format("key {}: the grant has no `ttl`, in seconds above 0", key)};

@@ -83,6 +83,7 @@ class LeaseCheck final : public ObjectCheck {
   std::map<std::int64_t, Interval> clock_faults_;
   std::optional<LeaderClaim> leader_;
   Time last_disturbance_{0};
+  bool has_times_ = false;
 };
 
 }  // namespace ordeal::checker

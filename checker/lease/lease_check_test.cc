@@ -102,6 +102,16 @@ TEST(LeaseCheck, AKeyLastsForItsTtlAndEndsForGood) {
   }
 }
 
+TEST(LeaseCheck, WithoutTimesFindsOnlyWhatTheOrderShows) {
+  const auto without_times = [](std::vector<LeaseCall> calls) {
+    History history = lease_history(std::move(calls));
+    for (Event& event : history) event.time = {};
+    return judged(LeaseCheck(), history);
+  };
+  expect_finding(without_times({misses_key_at(2)}), Verdict::unknown, "the history has no times");
+  expect_finding(without_times({misses_key_at(2), finds_key_at(3)}), Verdict::invalid, "after its lease had expired");
+}
+
 TEST(LeaseCheck, ATtlMayHaveAFractionAndIsNeverGuessed) {
   const auto with_ttl = [](const Value& ttl, std::vector<LeaseCall> calls) {
     return judged(LeaseCheck(), lease_history(std::move(calls), Map{{"lease", 7}, {"ttl", ttl}}));

@@ -23,6 +23,7 @@ enum class WordKind : std::uint8_t {
   generate,
   insert,
   log,
+  lease,
   past
 };
 
@@ -42,7 +43,8 @@ inline constexpr ModelWord model_words[] = {
     {"drain", WordKind::queue},       {"change", WordKind::watch},    {"watch", WordKind::watch},
     {"read-at", WordKind::past},      {"events", WordKind::past},     {"generate", WordKind::generate},
     {"insert", WordKind::insert},     {"send", WordKind::log},        {"poll", WordKind::log},
-    {"assign", WordKind::log},        {"subscribe", WordKind::log},
+    {"assign", WordKind::log},        {"subscribe", WordKind::log},   {"grant", WordKind::lease},
+    {"renew", WordKind::lease},       {"revoke", WordKind::lease},
 };
 
 inline bool is_known_function(std::string_view f) {

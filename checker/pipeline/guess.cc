@@ -179,6 +179,7 @@ JudgeGuess JudgeGuesser::guess(const Vocabulary& vocabulary) const {
     return saw(WordKind::insert) ? chosen("adya-g2", "the history inserts pairs of rows, as Jepsen's G2 test does")
                                  : chosen("unique-ids", "the history generates ids");
   }
+  if (saw(WordKind::lease)) return chosen("lease", "the history grants, renews or revokes leases");
   if (saw(WordKind::watch)) return chosen("watch", "the history changes and watches keys");
   if (saw(WordKind::transfer)) return chosen("bank", "the history has transfers between accounts");
   if (saw(WordKind::queue)) {

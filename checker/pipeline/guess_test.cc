@@ -23,6 +23,8 @@ TEST(GuessedJudge, FollowsFromWhatTheEventsHold) {
        "cas-register, because the history has read, write or cas operations"},
       {"0 invoke put 1; 0 ok put; 0 invoke delete; 0 ok delete", "kv",
        "kv, because the history has get, put or delete operations"},
+      {"0 invoke grant; 0 ok grant; 0 invoke read; 0 ok read 1", "lease",
+       "lease, because the history grants, renews or revokes leases"},
       {"0 invoke acquire; 0 ok acquire", "mutex",
        "mutex, because the history has lock operations (--model owned-mutex also checks who releases the lock)"},
       {"0 invoke lock; 0 ok lock; 0 invoke unlock; 0 ok unlock", "mutex",
