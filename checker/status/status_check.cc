@@ -119,8 +119,9 @@ struct StatusCheck::State {
   NamedViolations anomalies;
   std::uint64_t violated = 0;
   std::uint64_t answers = 0;
-  bool has_checked = false;    // any of them
-  bool is_rebuilding = false;  // a restore may create one Raft group after another
+  std::set<std::string> responding;  // at any time, whereas `nodes` forgets those of an earlier cluster
+  bool has_checked = false;          // any of them
+  bool is_rebuilding = false;        // a restore may create one Raft group after another
   std::optional<std::string> first;
 
   void complain(Violation violation) {
@@ -330,7 +331,8 @@ struct StatusCheck::State {
           answers == 0 ? "no node ever reported its status"
                        : "every status had term 0, so none was checked; if terms start at 0, report the term plus 1";
     } else if (violations.empty()) {
-      const std::string responses = quantity(answers, "status response") + " from " + quantity(nodes.size(), "node");
+      const std::string responses =
+          quantity(answers, "status response") + " from " + quantity(responding.size(), "node");
       finding.summary = "no conflict in " + responses;
       if (leaders.empty()) {
         finding.not_checked.emplace_back("leaders were not compared, because no status had both that role and a term");
@@ -373,6 +375,7 @@ void StatusCheck::observe(const Event& event) {
   }
   if (const auto answer = answer_of(event)) {
     ++state_->answers;
+    state_->responding.insert(answer->node);
     if (!is_still_loading(event) && !state_->is_rebuilding) state_->observe(*answer);
   } else if (const auto fault = affected_by(event)) {
     state_->observe(*fault, event.time);

@@ -90,6 +90,7 @@ TEST(StatusCheck, ARebuiltClusterIsBoundOnlyByWhatItReportsAfterwards) {
   check.observe(of_nemesis(4, cluster_rebuilt, {{"is_complete", true}}));
   check.observe(event_of({5, "n3", 1, "leader", 1, 5, 5, "c"}, 5));
   EXPECT_FALSE(check.violation()) << *check.violation();
+  EXPECT_NE(check.finding({}).summary.find("from 3 nodes"), std::string::npos) << check.finding({}).summary;
   check.observe(event_of({6, "n1", 1, "leader", 1, 5, 5, "c"}, 6));
   EXPECT_TRUE(check.violation().has_value());
 }
