@@ -149,13 +149,15 @@ class Store(Operations):
         self.try_traits(test, [("checks-quorum", VALID, "no leader claimed to lead for more than"),
                                ("checks-quorum keeps-leading", FAILED, "n1 still claimed to lead")])
 
-    def test_a_replica_that_lacks_one_key_of_a_transaction_fails_its_audit(self):
+    def test_a_replica_that_lacks_one_key_of_a_transaction_or_of_a_large_state_fails_its_audit(self):
         shutil.copy(STORE.with_name("operated_adapter.py"), self.root)
         shutil.copy(STORE.parents[2] / "configs/targets/adapters/ordeal_adapter.py", self.root)
         self.describe(client="adapter", adapter=[sys.executable, "${here}/operated_adapter.py"], http=None)
         test = self.plan(3, workload={"name": "txn"})
         self.try_traits(test, [(None, VALID, "local reads of"),
                                ("replica-lacks-key", FAILED, "audit/replicas-differ/")])
+        many_keys = self.plan(3, rate=400, workload={"operations-per-key": 2, "mix": {"read": 0, "cas": 0}})
+        self.try_traits(many_keys, [(None, VALID, ""), ("replica-lacks-old-key", FAILED, "audit/missing-write/")])
 
     def test_targets_check_tries_each_operation(self):
         self.build("recovery-keeps-members")

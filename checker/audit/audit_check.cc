@@ -102,7 +102,7 @@ void AuditCheck::follow(const OperatorAction& action, Time time) {
 void AuditCheck::check_rebuilt(const Audit& audit) {
   const Replica& replica = audit.replicas.front();
   if (const std::optional<WrongState> wrong = wrong_state(log_, replica.keys, source_)) {
-    report(rebuild_ + " changes state",
+    report(wrong->is_unknown_value ? "unknown value" : rebuild_ + " changes state",
            fmt::format("after the {}, {}", rebuild_ == "restore" ? "restore" : "forced recovery", wrong->sentence),
            {{}, replica.node, wrong->keys, wrong->writes});
   }
@@ -288,6 +288,8 @@ Finding AuditCheck::finding(const History& history) const {
     Finding finding{
         "audit", Verdict::valid,
         fmt::format("{} reads of {} keys at {} showed no wrong state", reads_, keys_.size(), fmt::join(nodes_, ", "))};
+    if (const std::size_t written = log_.keys().size(); written > keys_.size())
+      finding.summary += fmt::format("; they are a sample of at least {} keys", written);
     std::vector<std::string> unseen;
     std::ranges::set_difference(nodes_, own_state_read_, std::back_inserter(unseen));
     if (!unseen.empty())

@@ -220,6 +220,7 @@ TEST(AuditCheck, RequiresOfANewClusterWhatItsSourceHeld) {
       {"the state at its beginning", restored({{"x", 2}, {"y", {}}, {"z", {}}}), {}},
       {"the state at its end", restored({{"x", 4}, {"y", {}}, {"z", 5}}), {}},
       {"an earlier state", restored({{"x", 1}}), wrong},
+      {"a value that nobody wrote", restored({{"x", 77}}), {"unknown value"}},
       {"a deleted key", restored({{"y", 3}}), wrong},
       {"a later state", restored({{"z", 6}}), wrong},
       {"a backup that was still being written", restored({{"z", 6}}, true, true), {}},
@@ -279,8 +280,10 @@ TEST(Eras, BeginWithTheRealWritesOfTheRestoredValues) {
     run.rebuilt({{"x", 1}});
     run.operation("read", "x", after);
     const auto era = decisive_era(check, *held({.events = run.history, .format = ""}), {});
-    EXPECT_EQ(check.conclude(*era, {}).finding.verdict, verdict) << before << " " << after;
-    era->for_all([&](const Event& event) { EXPECT_EQ(event, run.history.at(event.index)); });
+    const Finding& finding = era->result.finding;
+    EXPECT_EQ(finding.verdict, verdict) << before << " " << after;
+    EXPECT_EQ(finding.witness.value_or(Witness()).explanation.find("after a restore") != std::string::npos, after == 2);
+    era->history->for_all([&](const Event& event) { EXPECT_EQ(event, run.history.at(event.index)); });
   }
 }
 

@@ -17,7 +17,10 @@ std::optional<WrongState> wrong_state(const WriteLog& log, const std::vector<Key
     if (!log.follows(one.key)) continue;
     const std::optional<WriteLog::Window> window = log.window_of(one.key, one.value, source.others);
     if (!window)
-      return WrongState{fmt::format("unexpected value: {}, which no write can have stored", holds(one)), {one.key}, {}};
+      return WrongState{fmt::format("unexpected value: {}, which no write can have stored", holds(one)),
+                        {one.key},
+                        {},
+                        /*is_unknown_value=*/true};
     if (window->from > newest.from) newest = *window, newest_key = &one;
     if (window->until() < oldest.until()) oldest = *window, oldest_key = &one;
   }

@@ -24,6 +24,7 @@ struct WrongState {
   std::string sentence;
   std::vector<std::string> keys;       // whose values prove it; the wrong one last
   std::vector<OperationPlace> writes;  // likewise
+  bool is_unknown_value = false;       // and not one of another moment
 };
 
 // Why no moment of the source has these values; nullopt: some moment may. Ignores keys that the log does not follow.

@@ -45,7 +45,7 @@ CheckResult check_as(const Judge& judge, const Assumptions& assumed, HistoryStre
   };
   if (result.finding.verdict == Verdict::invalid &&
       std::ranges::any_of(history.statistics().fault_events(), rebuilds)) {
-    if (const auto era = decisive_era(check, history, assumed.options)) result = check.conclude(*era, assumed.options);
+    if (auto era = decisive_era(check, history, assumed.options)) result = std::move(era->result);
   }
   if (result.failure) std::rethrow_exception(result.failure);
   return result;

@@ -61,19 +61,21 @@ class Eras {
 
 }  // namespace
 
-std::unique_ptr<HistoryStream> decisive_era(const Check& check, HistoryStream& history,
-                                            const LinearizableOptions& options) {
+std::optional<CheckedEra> decisive_era(const Check& check, HistoryStream& history, const LinearizableOptions& options) {
   Eras eras;
   history.for_all([&](const Event& event) { eras.observe(event); });
-  if (eras.all.size() == 1) return nullptr;
-  std::unique_ptr<HistoryStream> decisive;
-  Verdict worst = Verdict::valid;
+  if (eras.all.size() == 1) return std::nullopt;
+  std::optional<CheckedEra> decisive;
   for (History& events : eras.all) {
     std::unique_ptr<HistoryStream> era = held({.events = std::move(events), .format = history.format()});
-    const Verdict verdict = check.conclude(*era, options).finding.verdict;
-    if (verdict <= worst && worst != Verdict::valid) continue;
-    worst = verdict;
-    decisive = std::move(era);
+    CheckResult result = check.conclude(*era, options);
+    const Verdict worst = decisive ? decisive->result.finding.verdict : Verdict::valid;
+    if (result.finding.verdict <= worst && worst != Verdict::valid) continue;
+    if (std::optional<Witness>& witness = result.finding.witness; witness && decisive)
+      witness->explanation +=
+          " This happened after a restore or recovery. Of the writes before that, only those count whose values the "
+          "new cluster first returned.";
+    decisive = CheckedEra{std::move(era), std::move(result)};
   }
   return decisive;
 }

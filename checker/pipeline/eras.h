@@ -11,14 +11,19 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "checker/pipeline/check.h"
 
 namespace ordeal::checker {
 
-// The first era with the worst verdict, or the last if all are valid. nullptr: the history has only one. Holds the
+struct CheckedEra {
+  std::unique_ptr<HistoryStream> history;
+  CheckResult result;
+};
+
+// The first era with the worst verdict, or the last if all are valid. nullopt: the history has only one. Holds the
 // operations in memory, which is affordable because a test with a rebuild has no load.
-std::unique_ptr<HistoryStream> decisive_era(const Check& check, HistoryStream& history,
-                                            const LinearizableOptions& options);
+std::optional<CheckedEra> decisive_era(const Check& check, HistoryStream& history, const LinearizableOptions& options);
 
 }  // namespace ordeal::checker

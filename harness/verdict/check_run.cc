@@ -366,9 +366,9 @@ class FinalCheck {
     const CheckKind kind = checker::check_kind(check.spec().name);
     checker::LinearizableOptions options = options_from_now(plan_.check_time_limit);
     options.progress = input_.progress;
-    const auto era = has_rebuild_ && check.spec().model ? decisive_era(check, events_, options) : nullptr;
-    checker::HistoryStream& events = era ? *era : events_;
-    checker::CheckResult result = check.conclude(events, options);
+    auto era = has_rebuild_ && check.spec().model ? decisive_era(check, events_, options) : std::nullopt;
+    checker::HistoryStream& events = era ? *era->history : events_;
+    checker::CheckResult result = era ? std::move(era->result) : check.conclude(events, options);
     Finding& finding = result.finding;
     if (era && finding.verdict == Verdict::valid)
       finding.summary += " since the cluster was last rebuilt; the earlier operations passed too";

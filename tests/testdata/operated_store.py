@@ -158,6 +158,8 @@ def respond(path):
         verb = "read"
         if "replica-lacks-key" in TRAITS and ID == "3" and arguments[0].endswith("3"):
             return 404, "-"
+        if "replica-lacks-old-key" in TRAITS and ID == "3" and arguments[0] == "37":
+            return 404, "-"
     if primary:
         with primary.lock:
             return getattr(primary, verb)(*arguments)

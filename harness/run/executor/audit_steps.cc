@@ -11,7 +11,7 @@
 namespace ordeal::harness {
 namespace {
 
-constexpr std::size_t thorough_keys = 200, sampled_keys = 8;
+constexpr std::size_t final_keys = 10'000, thorough_keys = 200, sampled_keys = 8;
 constexpr std::uint64_t thorough_bytes = 8 << 20;
 
 std::size_t reads_in(const checker::Audit& audit) {
@@ -103,7 +103,9 @@ std::optional<StepOutcome> Auditor::read_rebuilt(const nemesis::Node& leader, st
   inquire_now(inquiry);
   // Without a lower bound, a cluster that has lost everything would pass.
   if (!locked([&] { return check_.rebuild_was_tested(); }))
-    return StepOutcome{StepEnd::missed, "no key has a value, and nothing shows that any should"};
+    return StepOutcome{StepEnd::missed,
+                       "no key has a value, which proves nothing: a survivor that has crashed, or a backup that may "
+                       "lag, can lack any number of writes"};
   const auto kept = std::ranges::count_if(keys, [](const checker::KeyState& one) { return !one.value.is_nil(); });
   return outcome_since(violations, fmt::format("{} of {} have a value; the nodes are {}", kept,
                                                counted(keys.size(), "key"), fmt::join(inquiry.nodes, ", ")));
@@ -118,7 +120,7 @@ std::vector<MemberProgress> Auditor::read_at_the_end(const nemesis::Nodes& membe
   }
   const std::size_t violations = locked([&] { return check_.violations(); });
   if (members.size() > 1) write_own_keys();
-  Inquiry inquiry{members, {.is_local = true}};
+  Inquiry inquiry{members, {.is_local = true}, choose_keys(final_keys, thorough_bytes)};
   std::vector<Doubt> doubts = inquire_now(inquiry);
   // If a majority is behind, the nodes that are not seem to differ.
   const auto progress_of = [this](const nemesis::Node& node) { return locked([&] { return check_.progress(node); }); };
