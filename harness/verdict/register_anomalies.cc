@@ -105,7 +105,8 @@ class RegisterAnomalies {
     });
     std::vector<const FaultSpan*> kills;
     for (const FaultSpan& fault : faults) {
-      if (nemesis::effect_of(fault.kind) == nemesis::Effect::down) kills.push_back(&fault);
+      const nemesis::Effect effect = nemesis::effect_of(fault.kind);
+      if (effect == nemesis::Effect::down || effect == nemesis::Effect::restarting) kills.push_back(&fault);
     }
     for (const RegisterRead& read : accesses_.reads) {
       const OutdatedRead one = examine(read, accesses_.writes[*read.completion.key], kills);
