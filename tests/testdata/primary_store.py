@@ -227,7 +227,9 @@ class Node:
                     with open("index", "w") as file:
                         file.write("complete")
                     sync("index")
-            except OSError:
+            except OSError as error:
+                if TRAITS & {"panics-at-error", "follows-nil-at-error"}:
+                    panic(error if "panics-at-error" in TRAITS else "runtime error: invalid memory address")
                 if "needs-ipc" in TRAITS:
                     __import__("ctypes").CDLL(None).msgctl(-1, 0, None)
                 return 200 if "ignores-errors" in TRAITS else 503, "-"

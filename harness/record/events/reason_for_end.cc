@@ -82,7 +82,8 @@ bool is_crash_exit(const os::ExitStatus& status, const std::vector<std::string>&
 bool is_programming_error(const std::string& cause) {
   static const RE2 mistake(
       R"(^Exception in thread ".*" java\.lang\.(NullPointer|\w*IndexOutOfBounds|ClassCast|Arithmetic)Exception\b|)"
-      R"(^(Attribute|Index|Key|Name|Reference|Type|UnboundLocal|ZeroDivision)Error\b)");
+      R"(^panic: (runtime error: |assignment to entry in nil map|interface conversion: )|Assertion `.*' failed|)"
+      R"(^(Assertion|Attribute|Index|Key|Name|Reference|Type|UnboundLocal|ZeroDivision)Error\b)");
   return RE2::PartialMatch(cause, mistake);
 }
 
