@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <re2/re2.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
@@ -101,6 +102,9 @@ ClusterSession::ClusterSession(SessionOptions options)
       cluster_(*nodes_),
       machine_(recorder_, options_.hosts != nullptr ? std::nullopt : std::optional(options_.folder.path())),
       control_(target_, cluster_) {
+  // The nodes, their commands and the adapter inherit these variables, and may log them.
+  for (char** variable = ::environ; *variable != nullptr; ++variable)
+    add_credentials(credentials_of_inherited(*variable));
   target_.client.guide = cluster_.guide();
   target_.client.access = cluster_.access();
 }

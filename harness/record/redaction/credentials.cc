@@ -213,6 +213,18 @@ Credentials credentials_of_setting(std::string_view name, std::string_view value
   return found;
 }
 
+Credentials credentials_of_inherited(std::string_view variable) {
+  static const BytePattern word(R"([\w+=.-][\w+/=.-]*)"), long_run("[A-Za-z0-9]{16,}");
+  static const BytePattern identifies_build("(?i)(.*_)?(sha|commit|revision|version)(_.*)?");
+  const std::string_view name = variable.substr(0, variable.find('='));
+  const std::string_view value = variable.substr(std::min(name.size() + 1, variable.size()));
+  Credentials found = credentials_of_setting(name, value);
+  const std::vector<std::string_view> run = long_run.search(value);
+  if (word.matches(value) && !run.empty() && mixes_letters_and_digits(run[0]) && !identifies_build.matches(name))
+    found.emplace_back(value);
+  return found;
+}
+
 Credentials credentials_of_command(const std::vector<std::string>& arguments) {
   Credentials found = credentials_of_setting("", fmt::to_string(fmt::join(arguments, " ")));
   std::string_view flag;

@@ -30,6 +30,8 @@ std::vector<std::string_view> find_credentials(std::string_view text, TextSyntax
 // These also use the structure of their input, so they find all of a value that contains spaces or quotes.
 using Credentials = std::vector<std::string>;
 Credentials credentials_of_setting(std::string_view name, std::string_view value);  // a variable or a header
+// Of NAME=VALUE in ordeal's own environment. No bundle needs it, so any value that looks random counts as well.
+Credentials credentials_of_inherited(std::string_view variable);
 Credentials credentials_of_command(const std::vector<std::string>& arguments);
 Credentials credentials_of_file(const std::filesystem::path& path, std::string_view content);
 Credentials credentials_of_document(const YamlNode& node);  // a target, plan or scenario
