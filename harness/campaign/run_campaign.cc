@@ -267,7 +267,10 @@ void shrink_store(const Campaign& campaign, const fs::path& store, CampaignIndex
                       (store / "campaigns.sqlite").string(), change.run->number, change.run->folder));
     }
     const RunDirectory folder(fs::absolute(store) / change.run->folder);
-    if (change.kept == Kept::nothing) {
+    // Somebody has spent time on such a test, and may not have copied it yet.
+    const bool has_shrunk_test =
+        fs::exists(folder.regression()) || fs::exists(folder.shrunk_plan()) || fs::exists(folder.shrunk_scenario());
+    if (change.kept == Kept::nothing && !has_shrunk_test) {
       fs::remove_all(folder.path());
     } else {
       leave_results_of(folder);

@@ -55,9 +55,10 @@ std::vector<RetentionChange> retention_changes(const std::vector<RunRow>& runs, 
     const bool is_expendable = run->kept == Kept::all && run->started > oldest && !newest.contains(&*run);
     if (is_expendable && run->bytes > large && changes.emplace(&*run, Kept::results).second) total -= run->bytes;
   }
+  const auto is_last_failure = [&](const RunRow& run) { return newest.contains(&run) && !run.fingerprint.empty(); };
   std::uint64_t bytes = 0;
   for (const RunRow& run : runs) {
-    if (run.started <= oldest) changes[&run] = Kept::nothing;
+    if (run.started <= oldest && !is_last_failure(run)) changes[&run] = Kept::nothing;
     if (changes.contains(&run)) continue;  // what is left of it is small
     bytes += run.bytes;
     if (bytes > rules.size && !newest.contains(&run)) changes[&run] = Kept::nothing;

@@ -3,7 +3,7 @@
 // Of a run that passed, only results and report are kept. Of the failures with the same fingerprint, a few of the
 // newest and a few of the smallest are kept completely: small ones are quickly understood, and the newest are from
 // today's build. Of the others, results and report are kept. Folders beyond the maximum age are removed, and so are the
-// oldest ones beyond the maximum size, but never the newest complete failure of a fingerprint.
+// oldest ones beyond the maximum size. The newest complete failure of a fingerprint always stays.
 
 #pragma once
 

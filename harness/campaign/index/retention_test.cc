@@ -40,9 +40,11 @@ TEST(KeptFolders, IncludeARareBugThatSharesItsFingerprintWithAFrequentOne) {
   EXPECT_THAT(changes(runs, {.failures = 1}), UnorderedElementsAre(testing::Pair(4, Kept::results)));
 }
 
-TEST(KeptFolders, WhatIsTooOldGoesAltogether) {
-  EXPECT_THAT(changes({run(2, "a", 50), run(1, "", 5, Kept::results)}, {}, "2026-12-19"),
-              UnorderedElementsAre(testing::Pair(1, Kept::nothing), testing::Pair(2, Kept::nothing)));
+TEST(KeptFolders, WhatIsTooOldGoesAltogetherExceptTheLastRunOfAFailure) {
+  EXPECT_THAT(
+      changes({run(4, "", 50), run(3, "a", 50), run(2, "a", 50), run(1, "", 5, Kept::results)}, {}, "2026-12-19"),
+      UnorderedElementsAre(testing::Pair(1, Kept::nothing), testing::Pair(2, Kept::nothing),
+                           testing::Pair(4, Kept::nothing)));
 }
 
 TEST(KeptFolders, BeyondTheSizeTheOldestGoButOneOfEachFailure) {
