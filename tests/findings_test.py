@@ -257,15 +257,35 @@ class Green(Findings):
 
     def test_entries_that_never_ran_are_named_and_the_page_is_amber(self):
         tests = self.scenario(write(1), {"sleep": "3s"}, name="first"), self.scenario(write(1), name="second")
-        self.expect(0, *self.campaign(*tests, budget="2s", deterministic=False),
+        self.expect(2, *self.campaign(*tests, budget="2s", deterministic=False),
                     says="1 test never ran.* never ran: second.* Next: .* campaign ./night.yaml .*--budget 10m")
         self.assertIn('<header class="not-exercised">', self.summary("campaign.html"))
         self.expect(0, *self.campaign(*tests), says="^(?!.*never ran)")
         self.assertIn('<header class="valid">', self.summary("campaign.html"))
 
+    def test_old_runs_are_deleted_except_the_last_of_a_bug_and_those_with_a_regression_test(self):
+        self.build("forgets")
+        self.expect(1, *self.campaign(self.restart(), seeds=[1, 2, 3]))
+        runs = sorted(file.parent for file in self.root.glob("store/campaigns/night/*/*/results.json"))
+        (runs[0] / "regression.yaml").write_text("name: regression")
+        self.build()
+        self.expect(0, *self.campaign(self.restart(), keep={"free": "1MiB", "age": "1ms"}))
+        self.assertEqual([(run / "results.json").exists() for run in runs], [True, False, True])
+        self.assertEqual((runs[0] / "regression.yaml").read_text(), "name: regression")
+
+    def test_secrets_of_the_environment_reach_no_stored_file(self):
+        self.environment = {"DEPLOY_TOKEN": "open-sesame-77", "SOURCE": "https://me:open-sesame-78@localhost/a.git",
+                            "UPLOADER": "q7Lw0opensesame79xK2mZ", "MOTTO": "plain-words-stay"}
+        launcher = self.root / "launch"
+        launcher.write_text(launcher.read_text().replace("exec ", "env >&2; exec "))
+        self.build("forgets")
+        self.expect(1, "scenario", self.restart())
+        self.assertIn(b"plain-words-stay", self.stored_bytes())
+        self.assertNotIn(b"sesame", self.stored_bytes())
+
     def test_a_short_search_is_amber_and_leads_to_a_longer_one(self):
         self.target(nodes=1)
-        self.expect(0, *self.campaign("storm", seeds=None),
+        self.expect(2, *self.campaign("storm", seeds=None),
                     says=r"too short to mean much.* at least --budget (\w+)\..* Next: .* --budget \1`")
         self.assertIn('<header class="not-exercised">', self.summary("campaign.html"))
 
@@ -318,6 +338,11 @@ class Exits(Findings):
             with self.subTest(trait):
                 self.build(trait)
                 self.simulate(code, self.plan(14, fault("io-error", ["n1"], 1, 0.5, calls=["write"]), rate=20), says)
+
+    def test_a_node_may_panic_at_a_disk_error_but_not_with_a_nil_pointer(self):
+        for trait, code, says in ("panics-at-error", 0, ""), ("follows-nil-at-error", 1, "exits/runtime-error-inv"):
+            self.build(trait)
+            self.simulate(code, self.plan(6, fault("io-error", ["n1"], 1, 0.5, calls=["write"]), rate=20), says)
 
     def test_a_member_must_not_panic_while_it_joins_or_leaves(self):
         panic = "printf 'panic: out of range\\n\\ngoroutine 7:\\n' >&2; exit 2"

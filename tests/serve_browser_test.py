@@ -67,7 +67,7 @@ class ServedPages(Project):
     def test_the_front_page_counts_the_bugs_and_leads_to_the_first(self):
         self.build()
         self.target(name="kvd", nodes=1)
-        self.expect(0, *self.campaign("storm", seeds=None, seed=2))
+        self.expect(2, *self.campaign("storm", seeds=None, seed=2))
         self.browser.get(self.address)
         self.assertRegex(self.first_screen("front"),
                          "1 bug in the last 2 campaigns: 1 new, 0 recurring, 0 known new Open first: .*stale"

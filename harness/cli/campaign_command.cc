@@ -108,7 +108,8 @@ Action declare_campaign(CLI::App& app) {
       "Exit codes:\n"
       "  0    The campaign passed\n"
       "  1    The campaign found a new failure\n"
-      "  2    Incomplete: interrupted, a build or shard is missing, or a part of it never reached a verdict\n"
+      "  2    Incomplete: it was interrupted or too short, a build or shard is missing, an operation\n"
+      "       never worked, or a part of it never reached a verdict\n"
       "  254  Usage error\n"
       "  255  Harness failure in the campaign or in one of its runs");
   return [flags] {

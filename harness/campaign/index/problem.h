@@ -16,6 +16,7 @@ enum class ProblemKind : std::uint8_t {
   missing_shards = 4,
   stopped_early = 5,
   inconclusive = 6,  // no run passed or failed
+  too_short = 7,     // the budget ended before enough had been tested
 };
 
 struct Problem {

@@ -103,7 +103,8 @@ std::string command_after(const CampaignSummary& night, const fs::path& store, s
                                                  : step_after(directory));
   }
   if (!night.harness_failures.empty()) return ordeal_command({"doctor"});
-  if (outcome_of(night).code == ExitCode::valid && needs_more_time(night) && !arguments.empty()) {
+  if (std::ranges::count(outcome_of(night).problems, ProblemKind::too_short, &Problem::kind) > 0 &&
+      !arguments.empty()) {
     const double minutes = std::max(10.0, std::ceil(4 * night.campaign.spent_s / 60));
     const std::string advised = advised_budget(night);
     arguments.insert(arguments.end(), {"--budget", advised.empty() ? fmt::format("{}m", minutes) : advised});

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "harness/campaign/numbered_run.h"
+#include "harness/campaign/summary/search_depth.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
@@ -79,6 +80,14 @@ CampaignOutcome outcome_of(const CampaignSummary& night) {
     if (const auto causes = problems_by_cause(night.silent_runs, ProblemKind::inconclusive); !causes.empty())
       problems.back().text += "; " + causes.front().text;
   }
+  if (night.new_failures() == 0) {
+    for (const std::string& kind : broken_operations(night))
+      problems.push_back({.kind = ProblemKind::inconclusive, .subject = kind, .text = kind + " never worked"});
+    if (problems.empty() && needs_more_time(night))
+      problems.push_back(
+          {.kind = ProblemKind::too_short,
+           .text = is_too_short(night) ? "too short to mean much" : "the budget ended before all tests had run"});
+  }
   std::ranges::stable_sort(problems, {}, &Problem::kind);
   const ExitCode code = exit_code_for(problems, night.new_failures());
   return {.code = code, .problems = std::move(problems)};
@@ -102,7 +111,7 @@ std::string_view outcome_name(ExitCode code) {
 
 std::string_view problem_name(ProblemKind kind) {
   constexpr std::array names{"rejected",       "aborted",       "harness-failure", "build-failed",
-                             "missing-shards", "stopped-early", "inconclusive"};
+                             "missing-shards", "stopped-early", "inconclusive",    "too-short"};
   return names.at(static_cast<std::size_t>(kind));
 }
 

@@ -41,6 +41,24 @@ TEST(CampaignOutcome, IsTheSameInEveryReport) {
                          {"kill one", 1, 1}};
        },
        0, "no new failure; 3 runs passed; never worked: cas operations, dns-failure faults"},
+      {[](CampaignSummary& night) {
+         night.plans = {{.plan = "operations", .passed = 3}};
+         night.faults = {{"backup", 3, 0}, {"clock", 3, 0}};
+       },
+       2, "INCOMPLETE (backup requests never worked); no new failure"},
+      {[](CampaignSummary& night) {
+         night.campaign.definition = "; seeds []; storm ";
+         night.plans = {{.plan = "storm", .passed = 19}};
+       },
+       2, "INCOMPLETE (too short to mean much); no new failure"},
+      {[](CampaignSummary& night) {
+         night.campaign.definition = "; seeds []; storm ";
+         night.plans = {{.plan = "storm", .passed = 20}};
+         night.faults = {{"partition halves", 5, 5}};
+       },
+       0, "runs passed; no node was killed, the members never changed"},
+      {[](CampaignSummary& night) { night.never_run = {"second"}; }, 2,
+       "INCOMPLETE (the budget ended before all tests"},
       {[](CampaignSummary& night) { night.silent = 1; }, 0, "no new failure; 3 runs passed, 1 inconclusive"},
       {[](CampaignSummary& night) {
          night.passed = 0;
@@ -94,6 +112,15 @@ TEST(CampaignOutcome, IsTheSameInEveryReport) {
     EXPECT_EQ(page.find("<header class=\"valid\">") != std::string::npos, exit_code == 0);
     EXPECT_EQ(junit.find("failures=\"0\" errors=\"0\"") != std::string::npos, exit_code == 0);
   }
+}
+
+TEST(CampaignOutcome, NamesEachTestThatWasNeverConclusiveWithItsReason) {
+  CampaignSummary night = green_night();
+  night.plans = {{.plan = "stuck", .inconclusive = 2}, {.plan = "flaky", .passed = 3, .inconclusive = 1}};
+  night.silent_runs = {{.number = 1, .plan = "flaky", .why = "busy"}, {.number = 4, .plan = "stuck", .why = "line 7"}};
+  EXPECT_THAT(to_markdown(night, ""),
+              testing::AllOf(testing::HasSubstr("never conclusive: stuck, in 2 runs, such as run 4: `line 7`"),
+                             testing::Not(testing::HasSubstr("flaky"))));
 }
 
 TEST(CampaignOutcome, CountsAuxiliaryRunsFromOne) {

@@ -9,7 +9,9 @@
 
 #include "checker/coverage/situations.h"
 #include "harness/campaign/numbered_run.h"
+#include "harness/text/escape.h"
 #include "harness/text/quantities.h"
+#include "nemesis/plan/fault.h"
 
 namespace ordeal::harness {
 namespace {
@@ -38,6 +40,32 @@ std::uint64_t independent_passes(const CampaignSummary& night) {
   return count_runs(night, [](const PlanTally& row) { return source_named(row.plan).is_search ? row.passed : 0; });
 }
 
+// Counts the faults that took effect.
+std::uint64_t effective(const CampaignSummary& night, std::initializer_list<std::string_view> kinds) {
+  std::uint64_t times = 0;
+  for (const auto& [kind, sum] : sums_by_kind(night.faults))
+    times += std::ranges::count(kinds, kind) > 0 ? sum.with_effect : 0;
+  return times;
+}
+
+std::uint64_t crashes(const CampaignSummary& night) {
+  return effective(night, {"kill", "power-failure", "crash-loop"});
+}
+
+std::vector<std::string> kinds_without_success(const CampaignSummary& night, bool only_requests) {
+  constexpr std::uint64_t min_operations = 10, min_faults = 3;
+  std::vector<std::string> kinds;
+  for (const auto& [kind, sum] : sums_by_kind(night.operations)) {
+    if (sum.with_effect == 0 && sum.times >= min_operations) kinds.push_back(valid_utf8(kind) + " operations");
+  }
+  for (const auto& [kind, sum] : sums_by_kind(night.faults)) {
+    if (only_requests && nemesis::effect_of(kind) != nemesis::Effect::request) continue;
+    if (sum.with_effect == 0 && sum.times >= min_faults)
+      kinds.push_back(valid_utf8(kind) + (only_requests ? " requests" : " faults"));
+  }
+  return kinds;
+}
+
 }  // namespace
 
 std::vector<RaftActivity> raft_activities(const CampaignSummary& night) {
@@ -45,18 +73,12 @@ std::vector<RaftActivity> raft_activities(const CampaignSummary& night) {
     const CampaignCoveragePoint* point = find_point(night, name);
     return point == nullptr ? std::nullopt : std::optional(point->times);
   };
-  const auto effective = [&](std::initializer_list<std::string_view> kinds) {
-    std::uint64_t times = 0;
-    for (const CoverageRow& row : night.faults)
-      times += std::ranges::count(kinds, row.what.substr(0, row.what.find(' '))) > 0 ? row.with_effect : 0;
-    return times;
-  };
   return {{"elections", hits(checker::election_under_load), "while clients were writing"},
-          {"crashes", effective({"kill", "power-failure", "crash-loop"}), "kills and power failures"},
-          {"partitions", effective({"partition"}), "that dropped packets"},
+          {"crashes", crashes(night), "kills and power failures"},
+          {"partitions", effective(night, {"partition"}), "that dropped packets"},
           {"snapshots", hits("caught-up-by-snapshot"), "that a lagging node installed"},
           {"log truncations", hits("entries-truncated"), "that a status showed"},
-          {"membership changes", effective({"membership"}), "that took effect"}};
+          {"membership changes", effective(night, {"membership"}), "that took effect"}};
 }
 
 std::map<std::string, CoverageRow> sums_by_kind(const std::vector<CoverageRow>& rows) {
@@ -76,6 +98,25 @@ std::string faults_without_effect(const CampaignSummary& night) {
       kinds.push_back(fmt::format("{} ({})", kind, sum.times > 0 ? counted(sum.times, "attempt") : "not injected"));
   }
   return fmt::to_string(fmt::join(kinds, ", "));
+}
+
+std::vector<std::string> never_worked(const CampaignSummary& night) {
+  return kinds_without_success(night, /*only_requests=*/false);
+}
+
+std::vector<std::string> broken_operations(const CampaignSummary& night) {
+  const auto is_generated = [](const PlanTally& row) { return source_named(row.plan).is_search; };
+  if (std::ranges::none_of(night.plans, is_generated)) return {};
+  return kinds_without_success(night, /*only_requests=*/true);
+}
+
+std::vector<std::string> never_tried(const CampaignSummary& night) {
+  std::vector<std::string> classes;
+  if (!defines_search(night.campaign.definition) || night.passed == 0) return classes;
+  if (crashes(night) == 0) classes.emplace_back("no node was killed");
+  if (effective(night, {"partition"}) == 0) classes.emplace_back("no link was cut");
+  if (effective(night, {"membership"}) == 0) classes.emplace_back("the members never changed");
+  return classes;
 }
 
 std::vector<std::string> unreached_points(const CampaignSummary& night) {

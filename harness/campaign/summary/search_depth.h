@@ -25,6 +25,13 @@ std::map<std::string, CoverageRow> sums_by_kind(const std::vector<CoverageRow>& 
 // Lists the allowed kinds that never took effect: "disk-full (2 attempts), stop (not injected)".
 std::string faults_without_effect(const CampaignSummary& night);
 
+// The kinds of operations and faults that were tried too often to have failed by chance, and did not work in any run.
+std::vector<std::string> never_worked(const CampaignSummary& night);
+// Those that the target declares, such as backups, if generated tests have tried them. Other tests may expect failures.
+std::vector<std::string> broken_operations(const CampaignSummary& night);
+// The main classes of faults that a search lacks, such as "no node was killed".
+std::vector<std::string> never_tried(const CampaignSummary& night);
+
 // One sentence for each coverage point that no run reached, or that the target cannot show, and one for the kinds of
 // faults that never took effect.
 std::vector<std::string> unreached_points(const CampaignSummary& night);

@@ -182,8 +182,8 @@ Markup search_depth(const CampaignSummary& night) {
                                         {"advice", search_length_advice(night)}});
 }
 
-const char* header_class(const CampaignSummary& night, ExitCode code) {
-  if (code == ExitCode::valid) return needs_more_time(night) ? "not-exercised" : "valid";
+const char* header_class(ExitCode code) {
+  if (code == ExitCode::valid) return "valid";
   if (code == ExitCode::violated) return "invalid";
   return code == ExitCode::inconclusive ? "not-exercised" : "unavailable";
 }
@@ -211,7 +211,7 @@ Markup to_sections(const CampaignSummary& night, const char* run_page) {
     not_seen += named_item(known.failure + (is_long_unused ? ", for 30 days" : ""), known.link);
   for (const KnownFailure& known : night.expired) expired += named_item(known.failure, known.link);
   return render("campaign.html#campaign",
-                {{"style", header_class(night, outcome.code)},
+                {{"style", header_class(outcome.code)},
                  {"title", night.builds.empty() ? night.campaign.name : tested_systems(night)},
                  {"name", night.campaign.name},
                  {"builds", build_lines(night)},

@@ -49,19 +49,6 @@ std::string plain_or_code(const std::string& text, std::string_view harmless) {
   return is_plain ? text : code(text);
 }
 
-// The kinds of operations and faults that were tried too often to have failed by chance, and did not work in any run.
-std::vector<std::string> never_worked(const CampaignSummary& night) {
-  std::vector<std::string> kinds;
-  const auto add = [&](const std::vector<CoverageRow>& rows, const char* noun, std::uint64_t min_attempts) {
-    for (const auto& [kind, sum] : sums_by_kind(rows)) {
-      if (sum.with_effect == 0 && sum.times >= min_attempts) kinds.push_back(valid_utf8(kind) + noun);
-    }
-  };
-  add(night.operations, " operations", /*min_attempts=*/10);
-  add(night.faults, " faults", /*min_attempts=*/3);
-  return kinds;
-}
-
 // `quote` escapes the text of the problem.
 std::string headline_with(const CampaignSummary& night, std::string (*quote)(const std::string&)) {
   constexpr std::size_t longest_problem = 500;
@@ -89,7 +76,8 @@ std::string headline_with(const CampaignSummary& night, std::string (*quote)(con
               : fmt::format("; {} passed", counted(static_cast<std::uint64_t>(night.passed), "run"));
   if (night.silent > 0) text += fmt::format(", {} inconclusive", night.silent);
   if (!night.harness_failures.empty()) text += ", " + counted(night.harness_failures.size(), "harness failure");
-  if (fresh == 0 && problems.empty() && is_too_short(night)) text += "; too short to mean much";
+  if (const std::vector<std::string> classes = never_tried(night); fresh == 0 && !classes.empty())
+    text += fmt::format("; {}", fmt::join(classes, ", "));
   if (fresh == 0 && !night.never_run.empty())
     text += fmt::format("; {} never ran", counted(night.never_run.size(), "test"));
   if (const std::vector<std::string> kinds = never_worked(night); !kinds.empty())
@@ -206,6 +194,21 @@ std::string failed_plans_markdown(const CampaignSummary& night) {
   return "\n```\n" + table + "\n```\n";
 }
 
+// A test that never gets past a step may have met the bug for which it was written.
+std::string inconclusive_tests_markdown(const CampaignSummary& night) {
+  constexpr int most_tests = 10;
+  std::string text;
+  int count = 0;
+  for (const PlanTally& row : night.plans) {
+    const auto run = std::ranges::find_if(
+        night.silent_runs, [&](const RunRow& one) { return one.plan == row.plan && one.build == row.build; });
+    if (row.passed + row.failed > 0 || run == night.silent_runs.end() || ++count > most_tests) continue;
+    text += fmt::format("\n- never conclusive: {}, in {}, such as run {}: {}\n", plain_or_code(row.plan, "-"),
+                        counted(row.inconclusive, "run"), run_label(run->number), code(elided(run->why, 300)));
+  }
+  return count > most_tests ? text + fmt::format("\n- never conclusive: {} more\n", count - most_tests) : text;
+}
+
 std::string coverage_markdown(const CampaignSummary& night) {
   std::string text;
   for (const SweepPage& page : night.sweeps) text += fmt::format("- {}\n", plain_or_code(page.headline, " ,.:-"));
@@ -288,6 +291,7 @@ std::string to_markdown(const CampaignSummary& night, const std::string& folder)
     const std::string names = elided(fmt::to_string(fmt::join(night.never_run, ", ")), 300);
     text += fmt::format("\n- never ran: {}\n", plain_or_code(names, " ,-"));
   }
+  text += inconclusive_tests_markdown(night);
   for (const UnusedEntry& one : night.unused_known)
     text += fmt::format("\n- unused entry of the known failures: {}{}{}\n", code(one.entry.failure),
                         one.entry.log.empty() ? "" : " with the log text " + code(one.entry.log),
