@@ -38,21 +38,23 @@ std::string only_target_file(const fs::path& configs) {
       files.empty() ? "no valid target file" : fmt::format("several target files ({})", fmt::join(files, ", "))));
 }
 
+// GitLab flattens lists within the list, up to ten levels deep.
+void add_stages(const YAML::Node& listed, std::vector<std::string>& stages, int levels = 10) {
+  if (listed.IsScalar() && listed.Scalar() != ".pre" && listed.Scalar() != ".post") stages.push_back(listed.Scalar());
+  if (!listed.IsSequence() || levels < 0) return;
+  for (const YAML::Node& inner : listed) add_stages(inner, stages, levels - 1);
+}
+
 // GitLab rejects a job whose stage the pipeline does not list. parse_document() would reject GitLab's tags.
 std::string gitlab_stage(const std::string& pipeline) {
-  std::string stage = "test";
+  std::vector<std::string> stages;
   try {
     for (const YAML::Node& document : YAML::LoadAll(pipeline)) {
-      if (!document.IsMap()) continue;
-      for (const auto& listed : document["stages"]) {
-        const auto name = listed.as<std::string>("");
-        if (name == "test") return name;
-        if (!name.empty() && name != ".pre" && name != ".post") stage = name;
-      }
+      if (document.IsMap() && document["stages"]) add_stages(document["stages"], stages);
     }
   } catch (const YAML::Exception&) {  // GitLab reports that itself
   }
-  return stage;
+  return stages.empty() || std::ranges::count(stages, "test") > 0 ? "test" : stages.back();
 }
 
 void fit_into_gitlab_pipeline(std::string& jobs) {
