@@ -52,6 +52,8 @@ steps:
 SCRIPTED_ORDEAL = """#!/usr/bin/python3
 import json, sys
 flags = dict(word[2:].split("=", 1) for word in sys.argv if "=" in word)
+if sys.argv[1] == "campaign" and json.load(open("verdicts")).get("budget", flags["budget"]) != flags["budget"]:
+    sys.exit(print('{"problems": [{"kind": "too-short"}]}') or 2)
 if sys.argv[1] != "scenario":
     sys.exit(print('{"missing": []}'))
 first, verdicts, runs = int(flags.get("seed", 0)), json.load(open("verdicts")), []
@@ -171,7 +173,7 @@ class CiJobs(unittest.TestCase):
                           **{"ORDEAL_TARGET": f"./{TARGET}", **variables}, SCRIPT=str(ROOT / "configs/ci/ordeal_ci.py"),
                           PATH=f"{Path.cwd()}/bin:{BUILD}/bin:/usr/bin:/bin")
 
-    def script_verdicts(self, verdicts: dict[int, str]) -> None:
+    def script_verdicts(self, verdicts: dict[Any, str]) -> None:
         Path("bin").mkdir(exist_ok=True)
         Path("bin/ordeal").write_text(SCRIPTED_ORDEAL)
         Path("bin/ordeal").chmod(0o755)
@@ -199,9 +201,9 @@ class CiJobs(unittest.TestCase):
                 ({36: "invalid"}, "", 1, 37, "failure: `a/b/c: lost`"),
                 ({3: "invalid"}, "--regression-budget 0s", 1, 5, "failure"),
                 ({1: "unknown", 9: "unknown"}, "", 0, 39, "passed"),
-                ({}, "--regression-budget 0s", 0, 5, "skipped: unproven: `5 of 5 runs are valid, which is too few: 37"),
+                ({}, "--regression-budget 0s", 2, 5, "error: unproven: `5 of 5 runs are valid, which is too few: 37"),
                 (dict.fromkeys(range(99), "unknown"), "", 2, 85, "error: `0 of 85 runs are valid"),
-                ({2: "known"}, "", 0, 37, "skipped: unproven: `it shows a known failure (a/b/c)"),
+                ({2: "known"}, "", 0, 37, "skipped: known: `it shows a known failure (a/b/c)"),
                 ({2: "known", 30: "invalid"}, "", 1, 37, "failure"),
                 (dict.fromkeys(range(5), "error"), "", 255, 5, "error: `ordeal exited with 255")]
         for verdicts, flags, status, runs, junit in cases:
@@ -213,20 +215,27 @@ class CiJobs(unittest.TestCase):
                 is_unproven = "unproven" in junit
                 self.assertEqual("**unproven**" in Path("ordeal-results/summary.md").read_text(), is_unproven)
                 self.assertEqual("**unproven**" in self.output, is_unproven)
-                self.assertEqual(self.output.splitlines()[-1].startswith("::warning::"), is_unproven)
 
-    def test_a_regression_that_the_runner_cannot_prove_is_unproven_and_passes(self) -> None:
+    def test_the_check_of_a_slow_target_searches_until_it_means_something(self) -> None:
+        for enough, flags, status, budgets in [("2m", "", 0, ["2m"]), ("5m", "", 0, ["2m", "5m"]),
+                                               ("1h", "", 2, ["2m", "5m", "15m"]), ("5m", "--budget 1m", 2, ["1m"])]:
+            self.script_verdicts({"budget": enough})
+            self.assertEqual(self.check(flags), status, self.output)
+            self.assertEqual(re.findall(r"--budget=(\S+)", self.output), budgets)
+
+    def test_a_regression_that_the_runner_cannot_run_is_unproven_and_does_not_pass(self) -> None:
         Path("short.yaml").write_text("{name: short, plans: [{scenario: ./write.yaml}], seeds: [1]}")
         Path("write.yaml").write_text(SURVIVING_WRITE)
         cuts_clients = SURVIVING_WRITE + "  - cut: {between: [M], and: [clients], duration: 1s}"
         for steps, clock, isolation, junit in [
                 (SURVIVING_WRITE, "simulated", "auto", "passed"),
-                (SURVIVING_WRITE, "simulated", "none", "skipped: unproven: `it needs deterministic mode"),
+                (SURVIVING_WRITE, "simulated", "none", "skipped: passed only in real time: `it needs"),
                 (cuts_clients, "real", "none", "unproven: `it cannot run"),
                 (cuts_clients, "simulated", "none", "unproven: `it cannot")]:
             with self.subTest(steps=steps, clock=clock, isolation=isolation):
                 write_regression(steps, seeds=2, clock=clock)
-                self.assertEqual(self.check(ORDEAL_TARGET="raftd", ORDEAL_ISOLATION=isolation), 0, self.output)
+                status = self.check(ORDEAL_TARGET="raftd", ORDEAL_ISOLATION=isolation)
+                self.assertEqual(status, 2 if "unproven" in junit else 0, self.output)
                 self.assertIn(junit, junit_of_regression())
 
     def test_a_simulated_regression_still_finds_its_bug_without_namespaces(self) -> None:
@@ -241,7 +250,7 @@ class CiJobs(unittest.TestCase):
         template = Path("known.yaml").read_text()
         for entry, status, junit in [("{failure: exits/*}", 1, "failure"),
                                      ("{failure: linearizable/*, until: 2020-01-01}", 1, "failure"),
-                                     ("{failure: linearizable/*}", 0, "unproven: `it shows a known failure")]:
+                                     ("{failure: linearizable/*}", 0, "known: `it shows a known failure")]:
             Path("known.yaml").write_text(f"{template}- {entry}")
             summary = self.github("check", status)
             self.assertIn(junit, junit_of_regression())
@@ -412,7 +421,9 @@ class CiJobs(unittest.TestCase):
     def test_the_jobs_of_gitlab_use_a_stage_that_exists_and_wait_for_none(self) -> None:
         for pipeline, stage in [("stages: [build, test, deploy]", "test"), ("unit: {script: [make]}", "test"),
                                 ("stages: [make, 'it: works', .post]\na: !reference [.b, c]", "it: works"),
-                                ("spec: {inputs: {}}\n---\nstages:\n  - verify", "verify"), ("[", "test")]:
+                                ("spec: {inputs: {}}\n---\nstages:\n  - verify", "verify"), ("[", "test"),
+                                (".a: &a [lint]\nstages: [*a, [verify, [ship]]]", "ship"),
+                                ("stages: [[build, test], deploy]", "test")]:
             shutil.rmtree(".gitlab", ignore_errors=True)
             Path(".gitlab-ci.yml").write_text(pipeline)
             self.ordeal("init --ci gitlab")
