@@ -26,7 +26,7 @@ WRITE: dict[str, Any] = {"f": "write", "value": 2}
 CAS: dict[str, Any] = {"f": "cas", "expected": 1, "value": 2}
 
 
-def outcome(adapter: str, call: dict[str, Any], replies: list[bytes]) -> str:
+def outcome(adapter: str, call: dict[str, Any], replies: list[bytes], *of_later_connections: list[bytes]) -> str:
     """Does one call, with one reply for each request: "ok 1", "fail mismatch", "info foreign-reply impossible".
 
     In a reply, PORT_ stands for the server's port, which has as many digits.
@@ -34,14 +34,16 @@ def outcome(adapter: str, call: dict[str, Any], replies: list[bytes]) -> str:
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
 
-        def serve() -> None:
+        def serve(own: list[bytes], *later: list[bytes]) -> None:
             with contextlib.suppress(OSError), listener.accept()[0] as connection:
-                for reply in replies:
+                if later:
+                    threading.Thread(target=serve, args=later, daemon=True).start()
+                for reply in own:
                     connection.recv(65536)
                     connection.sendall(reply.replace(b"PORT_", b"%05d" % port))
                 connection.recv(65536)
 
-        threading.Thread(target=serve, daemon=True).start()
+        threading.Thread(target=serve, args=(replies, *of_later_connections), daemon=True).start()
         with subprocess.Popen([sys.executable, ADAPTERS / adapter], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                               text=True) as process:
             assert process.stdin and process.stdout
@@ -191,9 +193,14 @@ class ZooKeeper(unittest.TestCase):
     def test_a_renewal_succeeds_only_if_the_session_can_commit(self) -> None:
         renew = {"f": "renew", "value": {"lease": "2000:" + "00" * 24}}
         committed, expired = (struct.pack(">iiqi", 16, 1, 5, error) for error in (-103, -112))
-        for replies, expected in [([self.session(), committed], "ok"), ([self.session(), expired], "info error -112"),
-                                  ([self.session(timeout=0)], "fail lease-expired")]:
+        for replies, expected in [([self.session(), committed], "ok"), ([self.session(), expired], "info error -112")]:
             self.assertEqual(outcome("zookeeper.py", renew, replies), expected)
+
+    def test_a_session_has_expired_only_if_the_server_repeats_that_after_a_commit(self) -> None:
+        renew = {"f": "renew", "value": {"lease": "2000:" + "00" * 24}}
+        unknown, commits = [self.session(timeout=0)], [self.session(), struct.pack(">iiqi", 16, 1, 5, -103)]
+        for again, expected in (unknown, "fail lease-expired"), (commits, "ok"):
+            self.assertEqual(outcome("zookeeper.py", renew, unknown, commits, again), expected)
 
     def test_a_reply_with_another_xid_is_impossible(self) -> None:
         session = self.session()
