@@ -34,6 +34,16 @@ std::string outcome_of(const Operation& operation, int status, const std::string
   return ended(etcd_outcome(operation, answered(status, body)));
 }
 
+TEST(EtcdAnswer, AnAuditReliesOnlyOnADeletionThatEtcdConfirms) {
+  const auto deletion = [](const char* key, const char* count) {
+    const std::string body = std::string(R"({"header":{"revision":"9"})") + count + "}";
+    return etcd_outcome({"write", key, Nil()}, answered(200, body)).type;
+  };
+  EXPECT_EQ(deletion("audit-1", R"(,"deleted":"1")"), checker::EventType::ok);
+  EXPECT_EQ(deletion("audit-1", ""), checker::EventType::info);
+  EXPECT_EQ(deletion("x", ""), checker::EventType::ok);
+}
+
 TEST(EtcdAnswer, AGrantHasTheTtlThatEtcdStates) {
   const Operation grant{"grant", "x", checker::Map{{"ttl", 2}}};
   const HttpResult response = answered(200, R"({"header":{"revision":"9"},"ID":"7","TTL":"15"})");

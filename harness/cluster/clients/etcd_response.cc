@@ -8,6 +8,7 @@
 #include "harness/cluster/clients/classify.h"
 #include "harness/cluster/clients/wire_value.h"
 #include "harness/spec/schema/units.h"
+#include "harness/spec/script/reserved_keys.h"
 #include "harness/text/json_field.h"
 #include "harness/transport/base64.h"
 
@@ -132,6 +133,10 @@ Outcome etcd_outcome(const Operation& operation, const HttpResult& answer, Revis
   }
   const EtcdError error = etcd_error(std::string(string_field(body, "message").value_or("")));
   Outcome outcome = classify_response(operation, answer, etcd_result(operation, body), error.definite, error.name);
+  // A client's deletion is a write of nil either way. An audit tests whether a key that was deleted comes back.
+  if (outcome.type == EventType::ok && operation.f == "write" && operation.value.is_nil() &&
+      operation.key.starts_with(audit_key_prefix) && field_of(body, "deleted") == nullptr)
+    return {EventType::info, {}, "nothing-deleted"};
   if (outcome.type == EventType::ok && operation.f == "renew" && field_of(body, "/result/TTL") == nullptr)
     return {EventType::fail, operation.value, "lease-expired"};
   if (outcome.type != EventType::ok || operation_kind(operation.f) != OperationKind::cas) return outcome;
