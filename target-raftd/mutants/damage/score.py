@@ -19,6 +19,7 @@ from typing import Any
 
 EVENTS = ["restart", "install", "members", "election"]
 DAMAGES = ["lose", "alter", "resurrect", "wipe"]
+CASES = ["-".join(pair) for pair in itertools.product(EVENTS, DAMAGES)]
 STATUS = {"path": "/status", **{field: field for field in ["role", "term", "commit_index", "applied_index"]}}
 WITHOUT_LOCAL_READS = {"client": "http", "http": {
     "read": {"url": "/kv/${key}", "value": "/value", "responses": [{"is": "absent", "status": 404}]},
@@ -54,7 +55,7 @@ def simulate(options: argparse.Namespace, case: str, generator: str, seed: int) 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("cases", nargs="*", default=["-".join(pair) for pair in itertools.product(EVENTS, DAMAGES)])
+    parser.add_argument("cases", nargs="*", default=CASES)
     parser.add_argument("--bin", type=lambda text: Path(text).resolve(), default="build/release/bin")
     parser.add_argument("--generators", nargs="+", default=["storage", "storm", "random", "theme", "operations"])
     parser.add_argument("--seeds", type=int, default=4, help="for each case and generator")
@@ -63,6 +64,8 @@ def main() -> int:
     parser.add_argument("--goal", type=int, default=80, help="percentage of damaged members that must be noticed")
     parser.add_argument("--jobs", type=int, default=2)
     options = parser.parse_args()
+    if unknown := set(options.cases) - set(CASES):
+        parser.error(f"unknown case {min(unknown)}; the cases are {', '.join(CASES)}")
     doctor = subprocess.run([options.bin / "ordeal", "doctor"], capture_output=True)
     if doctor.returncode != 0 and os.environ.get("ORDEAL_REQUIRE_SANDBOX") != "1":
         print("skipped: this machine cannot run simulated clusters")
