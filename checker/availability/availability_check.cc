@@ -17,6 +17,12 @@ namespace ordeal::checker {
 struct AvailabilityCheck::State {
   LoadConditions conditions;
   ClusterHealth health;
+  const std::chrono::nanoseconds starts_within;
+  struct Start {
+    std::optional<std::chrono::nanoseconds> began{};
+    std::chrono::nanoseconds next_epoch{0};
+  };
+  std::map<std::string, Start> starting{};  // the nodes that have not served since they exited
   Topology topology{};
   std::optional<Group> role_under_test{};
   WriteWaits cluster{conditions, std::nullopt};
@@ -35,13 +41,17 @@ struct AvailabilityCheck::State {
   // Raft's guarantee covers a single majority. Groups that depend on each other need their leaders to be connected as
   // well, wherever those are, so nothing is demanded of them during a partial partition.
   std::optional<HealthyNodes> healthy_nodes(const Group* group) {
-    const auto named = [&](const std::optional<LastingMajority>& majority) {
-      return majority ? std::optional(HealthyNodes{health.names_of(*majority), majority->since}) : std::nullopt;
+    const auto named = [&](const std::optional<LastingMajority>& majority,
+                           const std::vector<std::string>& voters) -> std::optional<HealthyNodes> {
+      if (!majority) return std::nullopt;
+      return HealthyNodes{.names = health.names_of(*majority),
+                          .since = majority->since,
+                          .rejoined = health.rejoined(*majority, voters)};
     };
-    if (topology.groups().empty()) return named(health.majority());
+    if (topology.groups().empty()) return named(health.majority(), {});
     const std::vector<Quorum> quorums = topology.quorums_of(group);
     if (const Quorum& own = quorums.front(); quorums.size() == 1 && own.size == majority_size(own.nodes.size()))
-      return named(health.majority_of(own.nodes));
+      return named(health.majority_of(own.nodes), own.nodes);
     std::set<std::string> involved;
     for (const Quorum& quorum : quorums) involved.insert(quorum.nodes.begin(), quorum.nodes.end());
     for (const LastingMajority& island : health.islands({involved.begin(), involved.end()})) {
@@ -87,12 +97,33 @@ struct AvailabilityCheck::State {
       topology.update(group);
       update_health(group.name);
     } else if (health.observe(event)) {
-      ++conditions.epoch;
+      if (event.f == "exit") starting[event.value.text_at("node")] = {};
       follow_voters(event);
-      update_health();
+      begin_epoch();
       keys.end_streaks();
       conditions.backoff.observe(event);
     }
+  }
+
+  void begin_epoch() {
+    ++conditions.epoch;
+    conditions.epoch_times.push_back(conditions.time);
+    update_health();
+  }
+
+  // A node that was started again is not up while it still refuses connections, for as long as a start may take.
+  void follow_start(const Event& completion) {
+    const auto found = starting.find(completion.node);
+    if (found == starting.end() || !health.is_up(completion.node)) return;
+    Start& start = found->second;
+    start.began = start.began.value_or(completion.time);
+    if (was_served(completion) || completion.time - *start.began > starts_within) return void(starting.erase(found));
+    const auto says = [&](const char* word) { return completion.error.find(word) != std::string::npos; };
+    if (!(says("refused") || says("Refused")) || completion.time < start.next_epoch) return;
+    start.next_epoch = completion.time + std::chrono::milliseconds(500);
+    cluster.check_wait();
+    health.renew(completion.node);
+    begin_epoch();
   }
 
   // A write stays with the group that held its key when it was invoked.
@@ -109,6 +140,7 @@ struct AvailabilityCheck::State {
   void observe_client(const Event& event) {
     backlog.observe(event);
     const bool is_write = !only_observes(event.f), is_completion = event.type != EventType::invoke;
+    if (is_completion) follow_start(event);
     // The nodes that hold a key may be unknown, so a single key must be served only while all nodes are healthy.
     if (conditions.is_under_load && is_completion && health.problems().empty())
       keys.observe(event, is_write, was_served(event));
@@ -153,7 +185,7 @@ struct AvailabilityCheck::State {
 };
 
 AvailabilityCheck::AvailabilityCheck(AvailabilityOptions options)
-    : state_(new State{{options.within}, ClusterHealth(options.nodes)}) {
+    : state_(new State{{options.within}, ClusterHealth(options.nodes), options.starts_within}) {
   state_->update_health();
 }
 
@@ -203,6 +235,9 @@ Finding AvailabilityCheck::finding() const {
   if (!seen.has_writes) return skipped_finding(finding.check, "no client attempted a write under load");
   if (seen.cluster.is_mostly_unchecked()) finding.verdict = Verdict::not_exercised;
   finding.summary = seen.cluster.summary();
+  if (const std::string& doubt = seen.cluster.doubt(); !doubt.empty())
+    return {finding.check, Verdict::not_exercised,
+            doubt + "; TCP's backoff after an earlier partition may explain that"};
   if (seen.failed_with_unknown_voters && !seen.health.knows_voters())
     finding.not_checked.emplace_back(
         "outages were not checked after an unfinished membership change or an action that could not be undone");

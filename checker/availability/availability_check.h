@@ -49,6 +49,7 @@ namespace ordeal::checker {
 struct AvailabilityOptions {
   std::vector<std::string> nodes;                              // the voters at the start; no learners
   std::chrono::nanoseconds within = std::chrono::seconds(10);  // the longest wait for a write
+  std::chrono::nanoseconds starts_within{0};                   // how long a restarted node may refuse connections
 };
 
 class AvailabilityCheck {

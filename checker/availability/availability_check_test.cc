@@ -17,7 +17,8 @@ nanoseconds at(double seconds) {
 // Builds the history of a run of five nodes with a bound of 10 s; its functions add events in the order of time.
 class Story {
  public:
-  explicit Story(int nodes = 5) : check_({.nodes = names(nodes), .within = std::chrono::seconds(10)}) {
+  explicit Story(int nodes = 5, double starts_within = 0)
+      : check_({.nodes = names(nodes), .within = std::chrono::seconds(10), .starts_within = at(starts_within)}) {
     check_.begin(nanoseconds(0));
   }
 
@@ -138,6 +139,39 @@ struct AvailabilityCase {
   std::string breach;                  // a part of the sentence about the breach; empty: there is none
   Verdict otherwise = Verdict::valid;  // without a breach
 };
+
+TEST(Availability, IsNotDemandedOfANodeThatIsStillStarting) {
+  const auto verdict = [](const std::string& error, double until) {
+    Story story(3, /*starts_within=*/15);
+    story.writes(0, 1)
+        .strike(1, 1, "kill", {"n2"})
+        .restarted(1, "n2")
+        .heal(2, 1)
+        .writes(2, 3)
+        .strike(3, 2, "pause", {"n1"});
+    return story.refusals("n2", error, 3, until).writes(until, 90).ends(90).verdict;
+  };
+  EXPECT_EQ(verdict("refused", 17), Verdict::valid);
+  EXPECT_EQ(verdict("refused", 30), Verdict::unavailable);
+  EXPECT_EQ(verdict("http-503", 17), Verdict::unavailable);
+}
+
+TEST(Availability, IsUnprovenIfALongPartitionMayExplainTheOutageOfALaterFault) {
+  Story story;
+  story.cut(0, 1, n1_alone).writes(0, 15).heal(15, 1).strike(15, 2, "kill", {"n2"}).timeouts(15, 30).heal(30, 2);
+  EXPECT_EQ(story.writes(30, 60).ends(60).verdict, Verdict::not_exercised);
+}
+
+TEST(Availability, CountsFailuresAtANodeThatAnEarlierFaultHadAffected) {
+  const auto verdict = [](double writes_until, double ends) {
+    Story story;
+    story.strike(1, 1, "kill", {"n2"}).writes(1, 2).heal(2, 1).writes(2, writes_until);
+    return story.refusals("n2", "http-504", writes_until, ends).ends(ends).verdict;
+  };
+  EXPECT_EQ(verdict(4, 16), Verdict::unavailable);
+  EXPECT_NE(verdict(2, 16), Verdict::unavailable) << "the node may need that long to start";
+  EXPECT_EQ(verdict(2, 26), Verdict::unavailable);
+}
 
 TEST(AvailabilityOfAKey, IsMissedIfItAloneFailsForLongerThanTheBoundOnAHealthyCluster) {
   using enum EventType;

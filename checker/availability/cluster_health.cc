@@ -21,6 +21,11 @@ void strike(std::map<Key, Epoch>& whole, const std::set<Key>& struck, Epoch epoc
   for (const Key& key : struck) whole[key] = not_now;
 }
 
+template <typename Key>
+Epoch since(const std::map<Key, Epoch>& whole, const Key& key) {
+  return whole.contains(key) ? whole.at(key) : Epoch(0);
+}
+
 }  // namespace
 
 ClusterHealth::ClusterHealth(const std::vector<std::string>& voters) {
@@ -54,12 +59,19 @@ bool ClusterHealth::observe(const Event& event) {
 bool ClusterHealth::node_ended(const Event& event) {
   const std::string node = event.value.text_at("node");
   const bool* expected = event.value.find_as<bool>("expected");
-  ++epoch_;
-  Epoch& since = whole_.nodes[number_of(node)];
-  if (since != not_now) since = epoch_;
   if (expected != nullptr && !*expected) doubtful_.insert_or_assign(node, "unexpected exit");
-  look_again();
+  renew(node);
   return true;
+}
+
+bool ClusterHealth::is_up(const std::string& node) const {
+  return numbers_.contains(node) && since(whole_.nodes, numbers_.at(node)) != not_now;
+}
+
+void ClusterHealth::renew(const std::string& node) {
+  ++epoch_;
+  if (Epoch& whole = whole_.nodes[number_of(node)]; whole != not_now) whole = epoch_;
+  look_again();
 }
 
 bool ClusterHealth::node_answered(const Event& event) {
@@ -106,10 +118,6 @@ std::optional<Epoch> ClusterHealth::heard_by_majority_since(const std::string& n
   const auto named = numbers_.find(node);
   if (in_the_dark() || named == numbers_.end() || !std::ranges::count(voters_, named->second)) return std::nullopt;
   const std::size_t itself = named->second;
-  const auto since = [](const auto& whole, const auto& key) {
-    const auto found = whole.find(key);
-    return found == whole.end() ? Epoch(0) : found->second;
-  };
   std::vector<Epoch> others;
   for (const std::size_t voter : voters_) {
     if (voter == itself) continue;
@@ -132,7 +140,6 @@ std::optional<LastingMajority> ClusterHealth::majority_of(const std::vector<std:
 
 std::vector<LastingMajority> ClusterHealth::islands(const std::vector<std::string>& nodes) {
   if (in_the_dark()) return {};
-  const auto since = [](const auto& whole, const auto& key) { return whole.contains(key) ? whole.at(key) : Epoch(0); };
   std::vector<std::size_t> healthy;
   for (const std::string& node : nodes) {
     if (since(whole_.nodes, number_of(node)) != not_now) healthy.push_back(number_of(node));
@@ -162,6 +169,20 @@ std::vector<std::string> ClusterHealth::names_of(const LastingMajority& majority
   std::vector<std::string> names;
   for (const std::size_t node : majority.nodes) names.push_back(names_[node]);
   return names;
+}
+
+std::map<std::string, Epoch> ClusterHealth::rejoined(const LastingMajority& majority,
+                                                     const std::vector<std::string>& voters) {
+  std::map<std::string, Epoch> found;
+  for (const std::string& name : voters.empty() ? names_of({.nodes = voters_}) : voters) {
+    const std::size_t node = number_of(name);
+    if (std::ranges::count(majority.nodes, node) > 0) continue;
+    Epoch latest = std::max(majority.since, since(whole_.nodes, node));
+    for (const std::size_t other : majority.nodes)
+      latest = std::max(latest, since(whole_.links, std::pair(std::min(node, other), std::max(node, other))));
+    if (latest != not_now) found[name] = latest;
+  }
+  return found;
 }
 
 std::vector<HealthProblem> ClusterHealth::present_problems() const {

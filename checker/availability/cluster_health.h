@@ -39,8 +39,13 @@ class ClusterHealth {
   // Takes the events of the nemesis. True: it changed which nodes are healthy, and so began a new epoch.
   bool observe(const Event& event);
 
+  bool is_up(const std::string& node) const;  // no fault holds it
+  void renew(const std::string& node);        // begins an epoch, before which the node was not healthy
+
   const std::optional<LastingMajority>& majority() const { return majority_; }
   std::vector<std::string> names_of(const LastingMajority& majority) const;
+  // The other voters that are connected to all of it now, and since when. Without `voters`, those of the cluster.
+  std::map<std::string, Epoch> rejoined(const LastingMajority& majority, const std::vector<std::string>& voters = {});
   // Since when has the node run and been connected, in both directions, with enough running nodes for a majority?
   // nullopt: it is not now, or nobody knows.
   std::optional<Epoch> heard_by_majority_since(const std::string& node) const;

@@ -69,6 +69,7 @@ void WriteWaits::observe(const Event& write) {
   if (was_declined(write) || !conditions_.is_under_load) return;
   if (was_served(write)) {
     end_wait();
+    served_in_ = conditions_.epoch;
     if (proven_.empty()) outage_.reset();
   } else if (is_healthy(write.node)) {
     ++now_.failed;
@@ -123,8 +124,13 @@ const WriteWaits::Moment& WriteWaits::healthy_since() const {
                                                                                        : wait_.last_reset;
 }
 
+// A node that has rejoined has recovered once the cluster has served, or after the whole bound.
 bool WriteWaits::is_healthy(const std::string& node) const {
-  return node.empty() || !healthy_ || std::ranges::count(healthy_->names, node) > 0;
+  if (node.empty() || !healthy_ || std::ranges::count(healthy_->names, node) > 0) return true;
+  const auto rejoined = healthy_->rejoined.find(node);
+  if (rejoined == healthy_->rejoined.end()) return false;
+  return rejoined->second <= served_in_ ||
+         now_.time - conditions_.epoch_times.at(rejoined->second) > conditions_.within;
 }
 
 // Failures during an election prove nothing about a long time afterwards in which no healthy node got a request.
@@ -172,7 +178,10 @@ void WriteWaits::report(Duration from, const std::string& evidence) {
   const WriteOutage outage{
       from, now_.time,
       fmt::format("no write{} succeeded {}", group_.value_or("").empty() ? "" : " to group " + *group_, evidence)};
-  if (!conditions_.backoff.may_explain_outage_at(now_.time)) proven_[from] = outage;
+  if (!conditions_.backoff.may_explain_outage_at(now_.time))
+    proven_[from] = outage;
+  else if (!conditions_.problems.empty())
+    doubt_ = outage.sentence;
   if (outage_ && outage_->to - outage_->from > now_.time - from) return;
   outage_ = outage;
   outage_->last_error = last_error_;

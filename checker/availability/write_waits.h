@@ -26,6 +26,7 @@ struct LoadConditions {
   std::chrono::nanoseconds time{0};
   std::chrono::nanoseconds awake{0};  // like `time`, but each silence counts at most `longest_silence`
   Epoch epoch = 0;
+  std::vector<std::chrono::nanoseconds> epoch_times{time};  // when each began
   std::vector<HealthProblem> problems{};
   TcpBackoff backoff{within};
 };
@@ -35,6 +36,7 @@ struct HealthyNodes {
   std::vector<std::string> names;
   Epoch since = 0;
   bool is_one_majority = true;  // false: they form several quorums, and any change may need another recovery
+  std::map<std::string, Epoch> rejoined{};  // healthy for a shorter time; one of them may be the leader
 };
 
 struct WriteOutage {
@@ -59,6 +61,8 @@ class WriteWaits {
   bool is_idle() const;  // nobody has tried to write for the whole bound
   const std::optional<WriteOutage>& outage() const { return outage_; }
   const std::map<std::chrono::nanoseconds, WriteOutage>& proven_outages() const { return proven_; }  // by their start
+  // An outage during a later fault that TCP may explain, as may a missing failover. Empty: there was none.
+  const std::string& doubt() const { return doubt_; }
   bool is_mostly_unchecked() const { return 2 * unchecked_ > load_; }
   std::string summary() const;
 
@@ -100,7 +104,8 @@ class WriteWaits {
   Moment now_;
   Duration awake_, last_write_;
   Duration last_failure_{0};  // at a healthy node, on the clock `wanted`
-  std::string last_error_;
+  Epoch served_in_ = 0;       // of the last successful write
+  std::string last_error_, doubt_;
   Wait wait_;
   Duration load_{0}, healthy_load_{0}, unchecked_{0}, longest_wait_{0};
   std::map<std::string, Duration> causes_;
