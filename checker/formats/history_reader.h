@@ -51,6 +51,8 @@ namespace etcd {
 struct Report;
 }
 
+struct HistoryFile;
+
 // One file of a history.
 struct NamedText {
   std::string name;
@@ -75,6 +77,10 @@ struct HistoryNotes {
   // The reader chose the strictest meaning of a word, so this error replaces an invalid verdict. Empty: it did not.
   std::string question_if_invalid = {};
   std::vector<Omission> omissions = {};
+  // If order_events() could not keep the order of every client: the history before it, and the processes in that
+  // history that lost their order somewhere.
+  std::shared_ptr<const HistoryFile> unordered = {};
+  std::vector<Process> tied = {};
   std::shared_ptr<const etcd::Report> etcd_report = {};  // if the events are a part of such a report
 
   // Adds to the count of the omission with this reason.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "checker/formats/text/cursor.h"
@@ -108,6 +109,12 @@ void choose_initial(Assumptions& assumed, const Model& model, HistoryStream& his
   if (seen) assumed.options.initial = seen->value;
   if (assumed.known_initial) assumed.options.initial = reported_initial(history, model, *assumed.known_initial);
   assumed.begins_differ = seen && !seen->agreed && assumed.judge.model;  // other checks infer a value for each key
+  const Value usual[]{Value(std::int64_t{0}), Value(std::string()), Value(false), Value(List())};
+  // A store's first revision and a lock's first holder are no content.
+  const bool holds_data =
+      model.order != OrderShownBy::revisions && model.name != ModelName::mutex && model.name != ModelName::owned_mutex;
+  assumed.has_unusual_initial =
+      seen && assumed.judge.model && holds_data && std::ranges::count(usual, seen->value) == 0;
   assumed.initial = to_string(assumed.options.initial);
   if (seen) assumed.initial += fmt::format(" (inferred from the value observed at event {})", seen->event);
 }

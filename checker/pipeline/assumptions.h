@@ -59,11 +59,12 @@ struct Assumptions {
   Judge judge;
   LinearizableOptions options;
   std::optional<Value> known_initial;
-  std::string initial;         // the initial value, as it is shown
-  std::string why;             // empty: the user chose the model
-  std::string_view stricter;   // a model that the history may also be meant for; empty: none
-  bool starts_empty = false;   // no initial value may be inferred
-  bool begins_differ = false;  // no single initial value is right for all keys
+  std::string initial;               // the initial value, as it is shown
+  std::string why;                   // empty: the user chose the model
+  std::string_view stricter;         // a model that the history may also be meant for; empty: none
+  bool starts_empty = false;         // no initial value may be inferred
+  bool begins_differ = false;        // no single initial value is right for all keys
+  bool has_unusual_initial = false;  // it is inferred, and is no value that a new object commonly has
 };
 
 // Throws BadRequest, and std::invalid_argument for an impossible initial value.

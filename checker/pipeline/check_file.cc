@@ -84,10 +84,25 @@ void compare_with_stricter(Finding& finding, Assumptions assumed, HistoryStream&
   }
 }
 
+// A pass must not depend on a value that ordeal has only guessed. Without any write, a value can only be the initial
+// one.
+void question_initial_value(Finding& finding, const Assumptions& assumed, HistoryStream& history) {
+  bool has_writes = false;
+  history.for_each([&](const Event& event) {
+    has_writes = event.process != nemesis_process && !only_observes(event.f);
+    return !has_writes;
+  });
+  if (!has_writes) return;
+  finding.summary = "no violation found, but only with a guessed initial state: " + assumed.initial;
+  make_unknown(finding, "Pass the real initial value with --initial, such as nil, 0 or [].");
+}
+
 CheckedPart check_part(const FileRequest& request, const Background& background, HistoryStream& history) {
   Assumptions assumed = assumptions_for(request, background, history);
   CheckResult result = check_as(assumed.judge, assumed, history);
   if (result.initially) assumed.initial = *result.initially;
+  if (result.initially && assumed.judge.empty && !assumed.known_initial)  // the check may have inferred another state
+    assumed.has_unusual_initial = result.initially != assumed.judge.event_check()->initially();
   Finding& finding = result.finding;
   if (finding.verdict == Verdict::invalid) compare_with_weaker(finding, assumed, history);
   if (finding.verdict == Verdict::invalid && assumed.begins_differ) {
@@ -97,6 +112,8 @@ CheckedPart check_part(const FileRequest& request, const Background& background,
                  "initial value with --initial.");
   }
   if (finding.verdict == Verdict::valid) compare_with_stricter(finding, assumed, history);
+  if (finding.verdict == Verdict::valid && assumed.has_unusual_initial)
+    question_initial_value(finding, assumed, history);
   if (std::string why = finding.verdict == Verdict::valid ? why_nothing_is_proven(history) : ""; !why.empty()) {
     finding.verdict = Verdict::not_exercised;
     finding.summary = std::move(why);
@@ -259,6 +276,20 @@ CheckedFile check_both_orders(const FileRequest& request, std::unique_ptr<Histor
   return by_lines;
 }
 
+// A coarse clock gives consecutive operations of several clients the same time. Each of them gets a check in which it
+// keeps its own order.
+CheckedFile check_order_of_each_client(const FileRequest& request, CheckedFile checked) {
+  const HistoryNotes& notes = checked.history->notes();
+  if (checked.verdict() != Verdict::valid) return checked;
+  for (const Process process : notes.tied) {
+    HistoryFile file = *notes.unordered;
+    order_by_time(file, process);
+    CheckedFile other = check_reading(request, with_keys(held(std::move(file)), request.keyed, request.name));
+    if (other.verdict() != Verdict::valid) return other;
+  }
+  return checked;
+}
+
 CheckedFile check_completions(const FileRequest& request, HistoryStream& history) {
   HistoryFile completions = read_in_full(history);
   if (history.statistics().first_inversion()) order_by_time(completions);
@@ -328,7 +359,7 @@ CheckedFile check_bytes(const FileRequest& request, ByteSource& bytes, Reading r
   auto history = open_history(bytes, request.name, request.keyed, request.fields, memory, reading);
   if (history->notes().etcd_report) return check_etcd(request, std::move(history));
   if (has_only_completions(*history)) return check_completions(request, *history);
-  return check_both_orders(request, std::move(history));
+  return check_order_of_each_client(request, check_both_orders(request, std::move(history)));
 } catch (const NeedsMapping&) {
   if (reading == Reading::as_log) throw;
   return check_bytes(request, bytes, Reading::as_log);

@@ -152,7 +152,9 @@ JudgeGuess JudgeGuesser::guess_with_adds(const Functions& saw) const {
 JudgeGuess JudgeGuesser::guess_transactions() const {
   if (saw_appends_in_transactions()) return chosen("txn", "transactions append to lists");
   if (inserts_only_ && reads_groups_ && !written_accesses_.empty() && !writes_twice_) {
-    return chosen("long-fork", "transactions write each register once and read several registers together");
+    JudgeGuess guess = chosen("long-fork", "transactions write each register once and read several registers together");
+    guess.stricter = "txn";
+    return guess;
   }
   if ((asked_.accesses || written_.accesses) && !writes_twice_) {
     return chosen("txn", "transactions read and write registers");

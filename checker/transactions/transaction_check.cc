@@ -246,6 +246,7 @@ struct TransactionCheck::State {
 
 TransactionCheck::TransactionCheck(TransactionPromise promise) : state_(std::make_unique<State>()) {
   state_->promise = std::move(promise);
+  if (!state_->promise.options.starts_empty) state_->initially = "empty or as first read";
 }
 TransactionCheck::~TransactionCheck() = default;
 

@@ -45,7 +45,7 @@ class ClientProcesses {
 
 }  // namespace
 
-bool order_events(HistoryFile& file, const std::vector<std::int64_t>& ranks) {
+bool order_events(HistoryFile& file, const std::vector<std::int64_t>& ranks, Process preferred) {
   struct Place {
     std::int64_t rank;
     bool is_completion;
@@ -73,8 +73,16 @@ bool order_events(HistoryFile& file, const std::vector<std::int64_t>& ranks) {
   for (const auto& [process, place] : previous)
     numbers.expect(names.try_emplace(process, std::to_string(process)).first->second);
   std::unordered_map<std::int64_t, Process> keeps_order;  // by rank
+  std::set<Process> tied;
   for (const auto& [rank, process] : ties) {
-    if (!concurrent.contains(process) && !names[process].empty()) keeps_order.try_emplace(rank, process);
+    if (concurrent.contains(process) || names[process].empty()) continue;
+    Process& kept = keeps_order.try_emplace(rank, process).first->second;
+    if (kept != process) tied.insert(process);
+    if (process == preferred) kept = process;
+  }
+  if (!tied.empty() && preferred == nemesis_process) {
+    file.notes.unordered = std::make_shared<const HistoryFile>(file);
+    file.notes.tied = {tied.begin(), tied.end()};
   }
   for (Place& place : places) {
     const auto kept = keeps_order.find(place.rank);
@@ -97,14 +105,14 @@ bool order_events(HistoryFile& file, const std::vector<std::int64_t>& ranks) {
   return true;
 }
 
-bool order_by_time(HistoryFile& file) {
+bool order_by_time(HistoryFile& file, Process preferred) {
   std::vector<std::int64_t> times;
   std::unordered_map<Process, std::int64_t> latest;
   for (const Event& event : file.events) {
     if (event.time.count() != 0) latest[event.process] = event.time.count();
     times.push_back(latest[event.process]);
   }
-  if (!order_events(file, times)) return false;
+  if (!order_events(file, times, preferred)) return false;
   for (std::size_t i = 0; i < file.events.size(); ++i) file.events[i].index = i;
   return true;
 }

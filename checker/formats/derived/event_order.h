@@ -16,12 +16,12 @@ namespace ordeal::checker {
 
 // Sorts the events by `ranks`, which has one for each, and keeps their indices. Returns false, and changes nothing, if
 // an operation would end before it begins. At equal ranks operations overlap, so that no false violation arises. Only
-// the first client that is sequential throughout keeps its own order there; one order of events cannot express that for
-// two.
-bool order_events(HistoryFile& file, const std::vector<std::int64_t>& ranks);
+// one client that is sequential throughout keeps its own order there, because one order of events cannot express that
+// for two. It is `preferred`, or else the first. HistoryNotes::tied has the others.
+bool order_events(HistoryFile& file, const std::vector<std::int64_t>& ranks, Process preferred = nemesis_process);
 
 // The same by their times, with new indices. An event whose time is 0 has none, and takes the previous one of its
 // process.
-bool order_by_time(HistoryFile& file);
+bool order_by_time(HistoryFile& file, Process preferred = nemesis_process);
 
 }  // namespace ordeal::checker

@@ -96,10 +96,14 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
        "3 invoke read [[:r 1 nil] [:r 0 nil]]; 0 ok write [[:w 0 1]]; 1 ok write [[:w 1 1]]; "
        "2 ok read [[:r 0 1] [:r 1 nil]]; 3 ok read [[:r 1 1] [:r 0 nil]]",
        1, "not snapshot-isolation: G-nonadjacent-item (long fork"},
-      {"an old read, which is no fork", "",
+      {"an old read, if the model is only guessed", "",
        "0 invoke txn [[:w 0 1]]; 0 ok txn [[:w 0 1]]; 1 invoke txn [[:r 0 nil] [:r 1 nil]]; "
        "1 ok txn [[:r 0 nil] [:r 1 nil]]",
-       0, "assumed long-fork, because transactions write each register once"},
+       2, "assumed long-fork, because transactions write each register once"},
+      {"an old read, which is no fork", "--model long-fork",
+       "0 invoke txn [[:w 0 1]]; 0 ok txn [[:w 0 1]]; 1 invoke txn [[:r 0 nil] [:r 1 nil]]; "
+       "1 ok txn [[:r 0 nil] [:r 1 nil]]",
+       0, "valid"},
       {"elements of a table that has a key", "",
        "0 invoke write [7 1]; 0 ok write [7 1]; 1 invoke write [7 2]; 1 ok write [7 2]; 2 invoke read [7 nil]; "
        "2 ok read [7 #{2}]",
@@ -142,8 +146,10 @@ TEST_F(OrdealCheck, DecidesAndSaysWhatDecided) {
       {"an element of another type", "", "0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{1 \"1\"}", 1,
        "\"1\" is a string and 1 is a number"},
       {"a set that held something before", "",
-       "1 invoke read; 1 ok read #{7}; 0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{1 7}", 0,
+       "1 invoke read; 1 ok read #{7}; 0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{1 7}", 2,
        "initially containing the elements read at event 1"},
+      {"a set that held something before, as declared", "--initial [7]",
+       "1 invoke read; 1 ok read #{7}; 0 invoke add 1; 0 ok add 1; 1 invoke read; 1 ok read #{1 7}", 0, "valid"},
       // Answers as clients give them that were written without Jepsen in mind.
       {"a client that goes on after a timeout", "",
        "0 invoke write 1; 0 info write 1; 0 invoke read; 0 ok read nil; 0 invoke read; 0 ok read 1", 0, "valid"},

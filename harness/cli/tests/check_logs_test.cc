@@ -17,6 +17,8 @@ TEST_F(OrdealCheck, UnderstandsOrNamesEveryOutcomeInOtherProgramsLogs) {
   };
   const std::string a = R"("Value":"a")", b = R"("Value":"b")", table = "client,op,value,start,end,";
   const std::string coded = porcupine({{R"("Op":1,"Value":"a")", ""}, {R"("Op":0)", a}});
+  std::string timeouts;
+  for (int client = 1; client <= 10; ++client) timeouts += std::to_string(client) + ",get,,3,4,timeout\n";
   const std::string sessions = R"([[{"events":[{"Write":{"variable":0,"version":1}}],"committed":true},
     {"events":[{"Read":{"variable":0,"version":null}}],"committed":true}]])";
   const std::vector<Case> cases = {
@@ -50,6 +52,18 @@ TEST_F(OrdealCheck, UnderstandsOrNamesEveryOutcomeInOtherProgramsLogs) {
        "Stale read: client eve read"},
       {"times in an unknown unit", "", table + "err\n0,put,a,1,2,\n0,put,b,3,4,\n1,get,a,5,6,\n", 1,
        "event 4 process 1 get"},
+      {"a second client that misses its own write within one tick", "",
+       table +
+           "key\na,put,1,9,9,x\na,put,2,10,10,x\na,get,2,10,10,x\nb,put,1,9,9,y\nb,put,2,10,10,y\nb,get,1,10,10,y\n",
+       1, "client b read"},
+      {"two clients whose operations interleave within one tick", "",
+       table +
+           "key\nc,put,0,8,9,x\na,put,1,10,10,x\na,get,2,10,10,x\nb,get,1,10,10,x\nb,put,2,10,10,x\nc,get,2,11,12,x\n",
+       0, "valid"},
+      {"a first read of a value that nobody wrote", "", table + "err\n0,get,99,1,2,\n0,put,1,3,4,\n1,get,1,5,6,\n", 2,
+       "guessed initial state: 99"},
+      {"that value, declared", "--initial 99", table + "err\n0,get,99,1,2,\n0,put,1,3,4,\n1,get,1,5,6,\n", 0, "valid"},
+      {"no read that succeeds", "", table + "err\n0,put,a,1,2,\n" + timeouts, 2, "no read succeeded"},
       {"a table without rows", "", table + "err\n", 2, "contains no operations"},
       {"our own fields with a result", "", R"({"process":0,"type":"invoke","f":"write","value":1}
 {"process":0,"type":"ok","f":"write","value":1}
