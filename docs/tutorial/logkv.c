@@ -39,7 +39,8 @@ static void* serve(void* client) {
   for (char line[100]; fgets(line, sizeof line, client);) {
     long key = -1, value = 0;
     const int numbers = sscanf(line, "%*s %ld %ld", &key, &value);
-    if (key < 0 || key >= KEYS) break;
+    if (key < 0) break;
+    key %= KEYS;
     pthread_mutex_lock(&lock);
     if (numbers == 2) set(key, value);
     const struct record found = store[key];

@@ -34,9 +34,7 @@ bool sets(const std::vector<std::string>& overrides, std::string_view path) {
 // The overrides, and those that bring the cluster to a size that the target supports. What the user has set stays.
 std::vector<std::string> with_supported_size(std::vector<std::string> overrides, const Plan& plan,
                                              const Target& target) {
-  const auto supported = [&](int nodes) {
-    return cluster_size(target, std::clamp(nodes, target.nodes.least, target.nodes.most));
-  };
+  const auto supported = [&](int nodes) { return cluster_size(target, nearest_size(target, nodes)); };
   const nemesis::Range<int> wanted{plan.nodes, plan.most_nodes.value_or(plan.nodes)};
   const nemesis::Range<int> nodes{supported(wanted.least), supported(wanted.most)};
   if (nodes != wanted && !sets(overrides, "nodes=")) overrides.push_back("nodes=" + plan_text(nodes));

@@ -81,7 +81,7 @@ TEST_F(DeterministicMode, RepeatsARunOrItsBundleWithACopyOfTheBinary) {
   fs::copy(fs::path(ORDEAL_PROGRAM).replace_filename("raftd"), folder_);
   ASSERT_EQ(ordeal({"report", "run", "--bundle", "--to=bundle.tar.gz"}).exit_code, 0);
   for (const char* source : {"run", "bundle.tar.gz"}) {
-    const Finished replay = ordeal({"replay", source, "--binary=./raftd"});
+    const Finished replay = ordeal({"replay", source, "--binary=./raftd", "--trust"});
     EXPECT_TRUE(has_parts(replay.out, {"identical    1 of 1", "failed       1 of 1"})) << replay.err;
   }
 }

@@ -219,6 +219,10 @@ void Executor::finish() {
     }
     if (run_.faults.roster().removed.contains(node)) run_.environment.control.retire(node);
   }
+  for (const FaultState& fault : run_.faults.active()) {
+    if (!is_final_kill(fault.step.fault)) continue;
+    for (const nemesis::Node& node : fault.aim.nodes) run_.environment.control.retire(node);
+  }
 }
 
 StepOutcome Executor::execute(const script::Await& await) {

@@ -10,6 +10,7 @@
 #include "checker/availability/tcp_backoff.h"
 #include "harness/record/events/command_event.h"
 #include "harness/record/events/fault_event.h"
+#include "nemesis/plan/voting_group.h"
 
 namespace ordeal::harness {
 namespace {
@@ -80,6 +81,11 @@ std::string progress_line(const FaultState& fault) {
 }
 
 }  // namespace
+
+bool is_final_kill(const nemesis::Fault& fault) {
+  const auto* kill = std::get_if<nemesis::Kill>(&fault);
+  return kill != nullptr && !kill->restart;
+}
 
 bool is_request_to_target(const nemesis::Fault& fault) {
   return nemesis::hurts(fault) == nemesis::Hurts::nobody;
@@ -299,7 +305,13 @@ nemesis::Aim FaultDriver::choose_targets(FaultId id, const std::optional<nemesis
         if constexpr (requires { fault.isolate; }) note_unknown_group(fault.isolate), note_unknown_group(fault.against);
       },
       step.fault);
-  return aim;
+  if (!is_final_kill(step.fault)) return aim;
+  std::vector<nemesis::Node> survivors = cluster.nodes();  // including the paused ones
+  std::erase_if(survivors,
+                [&](const nemesis::Node& node) { return aim.nodes.contains(node) || cluster.processes(node).empty(); });
+  const std::optional<nemesis::Nodes>& voters = environment_.control.roster.voters;
+  const auto group = voters ? nemesis::VotingGroup(*voters) : nemesis::VotingGroup::of_cluster(cluster.members());
+  return group.has_majority_in(survivors) ? aim : nemesis::Aim{.why_none = "no majority would remain"};
 }
 
 // Leaves in the group the faults that need running nodes or have no target yet.
@@ -331,7 +343,7 @@ void FaultDriver::inject_one(FaultId id, const nemesis::Aim& aim, Time start, st
   if (std::holds_alternative<nemesis::CorruptFile>(fault.step.fault)) environment_.before_corruption();
   fault.aim = aim;
   fault.injected_at = now();
-  if (fault.step.duration) fault.heal_at = start + *fault.step.duration;
+  if (fault.step.duration && !is_final_kill(fault.step.fault)) fault.heal_at = start + *fault.step.duration;
   record(fault, Phase::active,
          stalls_.contains(id) ? nemesis::Evidence{.effect = true}
                               : environment_.injector.inject(id, fault.step.fault, aim),
@@ -341,6 +353,9 @@ void FaultDriver::inject_one(FaultId id, const nemesis::Aim& aim, Time start, st
 void FaultDriver::heal_one(FaultId id) {
   const std::chrono::nanoseconds began = environment_.recorder.now();
   const FaultState fault = state(id);
+  // The checks must know that a voter is down for as long as it is one.
+  if (is_final_kill(fault.step.fault) && !std::ranges::includes(environment_.control.roster.removed, fault.aim.nodes))
+    return;
   record(fault, Phase::healed,
          stalls_.erase(id) > 0 ? nemesis::Evidence{.effect = true} : environment_.injector.heal(id), began);
   if (fault.aim.grudge.empty() && fault.aim.links.empty()) return;

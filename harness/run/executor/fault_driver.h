@@ -46,6 +46,8 @@ struct FaultState {
 std::string to_string(const FaultState& fault);  // "partition halves", "kill leader (n2)"
 
 bool is_request_to_target(const nemesis::Fault& fault);  // a transfer or a membership change
+// Such a fault stays active, whoever heals it, until its nodes are removed from the cluster.
+bool is_final_kill(const nemesis::Fault& fault);
 
 class FaultDriver {
  public:

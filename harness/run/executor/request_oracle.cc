@@ -47,6 +47,7 @@ std::string Executor::why_refusable(const script::Action& request) const {
   if (change != nullptr && change->kind == remove) {
     after.erase(subject);
     if (std::ssize(after) < run_.target.nodes.least) return "the removal would leave too few voters";
+    if (!run_.target.sizes.empty()) return "the size of the cluster is fixed";
     return nemesis::VotingGroup(after).has_majority_in(healthy) ? "" : "no healthy majority would remain";
   }
   if (impaired.contains(subject)) return subject + " is not healthy";

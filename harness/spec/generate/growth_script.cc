@@ -23,7 +23,7 @@ Plan growth_settings(const Target& target) {
   Plan settings = script::scenario_settings();
   settings.name = "growth";
   settings.target = target.name;
-  settings.nodes = std::clamp(3, target.nodes.least, target.nodes.most);
+  settings.nodes = nearest_size(target, 3);
   for (const char* choice : {"often", "always"}) {
     if (target.knobs.contains("snapshots") && target.knobs.at("snapshots").contains(choice))
       settings.knobs.emplace("snapshots", choice);

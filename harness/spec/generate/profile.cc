@@ -61,7 +61,7 @@ class ProfileChooser {
 
   Profile choose(const ThemeSettings& theme) && {
     const int nodes = theme.nodes > 0 ? theme.nodes : random_.one_of(std::array{3, 3, 4, 5, 5});
-    settings_.nodes = std::clamp(nodes, target_.nodes.least, target_.nodes.most);
+    settings_.nodes = nearest_size(target_, nodes);
     scale_ = {.entries = 64, .episodes = theme.episodes};
     if (theme.has_large_values) scale_.value_bytes = scale_.batch_bytes = scale_.state_bytes = max_value_bytes(target_);
     profile_.failures = {Failure::partition};
@@ -77,7 +77,7 @@ class ProfileChooser {
 
   Profile choose(const OperationSettings& operation) && {
     using enum OperationSettings::Load;
-    settings_.nodes = std::clamp(operation.nodes, target_.nodes.least, target_.nodes.most);
+    settings_.nodes = nearest_size(target_, operation.nodes);
     if (capabilities_.can(nemesis::Ability::members))
       settings_.spares = std::min(2, max_spares(target_, settings_.nodes));
     profile_.changes_members = settings_.spares > 0;
@@ -108,8 +108,8 @@ class ProfileChooser {
 
   Profile choose_for_storage() && {
     const bool installs = focuses_on({snapshot_transfer});
-    settings_.nodes = std::clamp(installs || focuses_on({election}) || !one_in(focuses_on({action}) ? 2 : 3) ? 3 : 1,
-                                 target_.nodes.least, target_.nodes.most);
+    settings_.nodes =
+        nearest_size(target_, installs || focuses_on({election}) || !one_in(focuses_on({action}) ? 2 : 3) ? 3 : 1);
     profile_.failures = {Failure::kill};
     if (installs && one_in(3)) include(profile_.failures, Failure::disk_error, 1, {nemesis::IoErrorSpec{}});
     if (!one_in(4)) include(profile_.failures, Failure::power_failure, 1, {nemesis::PowerFailureSpec{}});
@@ -143,7 +143,7 @@ class ProfileChooser {
   Profile choose_for_sweep() && {
     profile_.interrupts = false;
     profile_.keeps_suspect = true;
-    settings_.nodes = std::clamp(3, target_.nodes.least, target_.nodes.most);
+    settings_.nodes = nearest_size(target_, 3);
     if (focuses_on({membership_change})) settings_.spares = std::min(1, max_spares(target_, settings_.nodes));
     scale_.entries = 16;
     // After a partition, the entries that wait in a connection would make a rejection or a snapshot unnecessary.
@@ -168,13 +168,14 @@ class ProfileChooser {
     int nodes = random_.one_of(focuses_on({membership_change, election}) ? std::array{3, 3, 4, 4, 5, 5}
                                                                          : std::array{3, 3, 3, 3, 4, 5});
     if (!needs_minority && one_in(focuses_on({membership_change}) ? 3 : 8)) nodes = one_in(3) ? 1 : 2;
-    settings_.nodes = std::clamp(nodes, target_.nodes.least, target_.nodes.most);
+    settings_.nodes = nearest_size(target_, nodes);
     profile_.changes_members = capabilities_.can(nemesis::Ability::members) &&
                                (focuses_on({membership_change}) || one_in(changes_often ? 2 : 4));
     if (profile_.changes_members) settings_.spares = std::min(2, max_spares(target_, settings_.nodes));
     const bool shrinks = nodes < 3 || one_in(focuses_on({membership_change}) || changes_often ? 2 : 4);
     profile_.min_voters = shrinks && target_.nodes.least == 1 ? 1 : 3;
     if (!target_.roles.empty() && (shrinks || settings_.spares == 0)) profile_.min_voters = 2;
+    if (!target_.sizes.empty()) profile_.min_voters = static_cast<std::size_t>(settings_.nodes);
   }
 
   void choose_state_of_several_messages() {
@@ -368,7 +369,7 @@ bool Case::is_supported(const Capabilities& capabilities) const {
          meets(peers, target.nodes.most >= 3) && has(stops, FaultSpec{nemesis::StopSpec{}}) &&
          meets(stops, target.stops_within.has_value()) &&
          meets(moves, max_spares(target, std::max(3, target.nodes.least)) >= 2) &&
-         meets(five_nodes, target.roles.empty() && target.nodes.least <= 4 && target.nodes.most >= 5);
+         meets(five_nodes, target.roles.empty() && target.nodes.least <= 4 && max_spares(target, 4) > 0);
 }
 
 std::string_view name_of(Activity activity) {

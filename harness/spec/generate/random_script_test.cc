@@ -35,6 +35,9 @@ void walk(const Script& script, const std::function<void(const Step&, const std:
     };
     EXPECT_GT(std::erase_if(active, is_healed), 0U) << script.description << ": " << to_yaml(step);
   }
+  // A node that is killed without a restart may stay down.
+  const auto* kill = active.empty() ? nullptr : std::get_if<nemesis::Kill>(&active.back().fault);
+  if (kill != nullptr && !kill->restart) active.pop_back();
   EXPECT_THAT(active, IsEmpty()) << script.description;
 }
 
@@ -365,6 +368,33 @@ TEST(StormsAndThemes, AreSupportedByEveryTargetWithALeaderAndHealEveryFault) {
     target.is_volatile = round % 2 == 0;
     check(target);
   }
+}
+
+TEST(RandomScript, KillsOneNodeOfATargetInMemoryAndNeverGrowsAGroupOfFixedSize) {
+  Target target = load_target("raftd", ORDEAL_CONFIGS);
+  target.is_volatile = true;
+  target.nodes = {3, 5};
+  target.sizes = {3, 5};
+  int kills = 0, replacements = 0;
+  for (std::uint64_t seed = 0; seed < 60; ++seed) {
+    const Script script = generate::random_script(seed, target);
+    EXPECT_THAT(script.settings.nodes, testing::AnyOf(3, 5));
+    int missing = 0;
+    for (const Step& step : script.steps) {
+      const auto* inject = std::get_if<Inject>(&step.action);
+      if (const auto* kill = inject != nullptr ? std::get_if<nemesis::Kill>(&inject->fault) : nullptr) {
+        EXPECT_FALSE(kill->restart) << seed;
+        ++kills;
+      }
+      const auto* change = std::get_if<ChangeMember>(&step.action);
+      if (change == nullptr || change->kind == ChangeMember::Kind::promote) continue;
+      missing += change->kind == ChangeMember::Kind::remove ? 1 : -1;
+      replacements += change->kind == ChangeMember::Kind::add ? 1 : 0;
+      EXPECT_GE(missing, 0) << seed;
+    }
+  }
+  EXPECT_GT(replacements, 5);
+  EXPECT_GT(kills, replacements);
 }
 
 TEST(StormsAndThemes, OmitWhatTheMachineLacks) {

@@ -164,7 +164,7 @@ void draw_swarm(Plan& plan, const Capabilities& capabilities) {
       nemesis::all_faults({plan.duration, plan.nodes, plan.spares, names_of_programs(target)});
   fit_membership_to_group(possible, target);
   std::erase_if(possible, [&](const nemesis::FaultSpec& fault) { return !capabilities.can(fault); });
-  const bool leases = target.always_reads_by_lease || !capabilities.can(Capability::send_requests) ||
+  const bool leases = !target.reads_by_lease_only_on_request || !capabilities.can(Capability::send_requests) ||
                       reads_by_leases(plan.workload, target);  // test commands may use any mode
   for (nemesis::FaultSpec& fault : possible) {
     auto* clock = std::get_if<nemesis::ClockSpec>(&fault.what);
@@ -216,6 +216,7 @@ void draw_open_choices(Plan& plan, const Capabilities& capabilities) {
   if (plan.most_nodes) {
     nemesis::Draw draw(*plan.seed ^ nodes_stream);
     plan.nodes += static_cast<int>(draw.below(static_cast<std::uint64_t>(*plan.most_nodes - plan.nodes) + 1));
+    if (!target.sizes.empty()) plan.nodes = nearest_size(target, plan.nodes);
     plan.most_nodes.reset();
   }
   if (plan.any_workload) draw_workload(plan, target);

@@ -37,7 +37,7 @@ TEST(ScheduleFile, RefusesWhatWasNotWrittenSo) {
       {R"({"id":1,"at":5,"lasting":2,"f":"kill","target":"leader"})",
        "s.jsonl:1: draw: missing required key; use a schedule.jsonl written by `ordeal run`"},
       {R"({"id":1,"at":5,"lasting":2,"f":"kill","kind":"halves","draw":9})",
-       "s.jsonl:1: kind: unknown key; choose from id, at, lasting, f, target, program, draw, strikes"},
+       "s.jsonl:1: kind: unknown key; choose from id, at, lasting, f, target, program, restart, draw, strikes"},
       {R"({"id":1,"at":-5,"lasting":2,"f":"kill","target":"leader","draw":9})",
        "s.jsonl:1: at: -5 is out of range; use a value from 0 to 1152921504606846976"},
       {R"({"id":1,"at":5.5,"lasting":2,"f":"kill","target":"leader","draw":9})",

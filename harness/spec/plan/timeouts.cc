@@ -20,7 +20,9 @@ nanoseconds longest_pause(const nemesis::NemesisSpec& nemesis) {
   nanoseconds longest = 0ns;
   for (const nemesis::FaultSpec& fault : nemesis.faults) {
     if (!std::holds_alternative<nemesis::PauseSpec>(fault.what)) continue;
-    longest = std::max(longest, fault.lasting.value_or(nemesis.lasting).most);
+    // A pause that no client can outlast tests the failover, which needs clients that try again.
+    const nemesis::DurationRange lasting = fault.lasting.value_or(nemesis.lasting);
+    if (lasting.least <= most) longest = std::max(longest, lasting.most);
   }
   return longest;
 }

@@ -24,7 +24,8 @@ TEST(Plan, WaitsForAnAnswerLongerThanItsPausesUnlessItSaysSo) {
       {"[kill]}, timeout: 10ms", milliseconds(10), ""},
       {"[kill, pause]}", milliseconds(3500), ""},
       {"[{pause: {duration: 100ms..1s}}]}", milliseconds(2000), ""},
-      {"[{pause: {duration: 30s}}]}", milliseconds(10'000), "timeout: 10s is not longer than the pauses"},
+      {"[pause, {pause: {duration: 30s}}]}", milliseconds(3500), ""},
+      {"[{pause: {duration: 5s..30s}}]}", milliseconds(10'000), "timeout: 10s is not longer than the pauses"},
       {"[pause]}, timeout: 3s", milliseconds(3000), "timeout: 3s is not longer than the pauses of this plan, up to 3s"},
   };
   for (const auto& c : cases) {

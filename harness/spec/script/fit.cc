@@ -71,6 +71,26 @@ void leave_out_optional(Plan& plan, const Capabilities& capabilities, Optional o
   std::erase_if(plan.nemesis.faults, is_ruled_out);
 }
 
+// A node that has lost its memory must not return. So one kill is left of the random ones, late enough for the other
+// faults, and at the leader if it may be there.
+void kill_without_restart(Plan& plan, Fit& result) {
+  bool has_kill = false;
+  std::vector<nemesis::FaultSpec> kept;
+  for (nemesis::FaultSpec fault : plan.nemesis.faults) {
+    if (auto* kill = std::get_if<nemesis::KillSpec>(&fault.what);
+        kill != nullptr && std::exchange(kill->restart, false)) {
+      if (!fault.at && std::exchange(has_kill, true)) continue;
+      const nemesis::Selector leader{nemesis::NodeChoice::leader};
+      if (std::ranges::count(kill->targets, leader) > 0) kill->targets = {leader};
+      kill->repeat = nemesis::KillSpec().repeat;
+      fault.at = fault.at.value_or(plan.duration * 3 / 4);
+      result.notes.emplace_back("injecting `kill` once, without a restart: the target declares `storage: memory`");
+    }
+    kept.push_back(fault);
+  }
+  plan.nemesis.faults = kept;
+}
+
 // A correct lease may rely on the monotonic clock.
 constexpr const char* breaks_leases =
     "the target declares `leases: always`, which a fault of the monotonic clock may break";
@@ -90,6 +110,7 @@ Fit fit(Script& script, const Capabilities& capabilities, Optional optional) {
   const Target& target = capabilities.target;
   const Plan& settings = script.settings;
   Fit result;
+  if (target.is_volatile && target.roles.empty() && settings.nodes >= 3) kill_without_restart(script.settings, result);
   leave_out_optional(script.settings, capabilities, optional, result);
   if (target.always_reads_by_lease) keep_monotonic_clocks(script.settings, result);
   fit_membership_to_group(script.settings.nemesis.faults, target);

@@ -1,6 +1,7 @@
 #include "harness/spec/target/capabilities.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cassert>
@@ -158,6 +159,8 @@ std::string unknown_role_or_action(const nemesis::FaultSpec& fault, const Target
 // The declaration that rules the fault out; empty: none. A node that restarts without its vote and its log may break
 // Raft's guarantees through no fault of the implementation.
 std::string_view excluded_by(const nemesis::FaultSpec& fault, const Target& target) {
+  if (const auto* kill = std::get_if<nemesis::KillSpec>(&fault.what); kill != nullptr && !kill->restart)
+    return !target.roles.empty() ? "roles" : !kill->programs.empty() ? "programs" : "";
   const auto check = [&]<typename Spec>(const Spec&) -> std::string_view {
     using namespace nemesis;
     constexpr bool needs_storage = mechanism_of<typename Spec::Fault>() == Mechanism::disks ||
@@ -378,8 +381,12 @@ std::optional<Lack> Capabilities::lack_of(Ability ability) const {
 
 std::optional<Lack> Capabilities::lack_of(const nemesis::FaultSpec& fault) const {
   if (const std::string_view declaration = excluded_by(fault, target); !declaration.empty()) {
-    return Lack{Lack::Kind::excluded, fmt::format("target {} excludes the fault \"{}\" with `{}`", target.name,
-                                                  nemesis::kinds_of_faults().at(fault.what.index()), declaration)};
+    const auto* kill = std::get_if<nemesis::KillSpec>(&fault.what);
+    return Lack{Lack::Kind::excluded, fmt::format("target {} excludes the fault \"{}\" with `{}`{}", target.name,
+                                                  nemesis::kinds_of_faults().at(fault.what.index()), declaration,
+                                                  kill == nullptr ? ""
+                                                  : kill->restart ? ", unless it has `restart: false`"
+                                                                  : ", if it has `restart: false`")};
   }
   if (auto lack = lack_in_venue(fault)) return lack;
   for (const nemesis::Demand& demand : nemesis::demands_of(fault)) {
@@ -428,15 +435,16 @@ std::optional<Lack> Capabilities::lack_of(const LoadNeed& load) const {
 
 std::optional<Lack> Capabilities::lack_of(const SizeNeed& size) const {
   const auto [nodes, spares] = size;
-  if (nodes >= target.nodes.least && nodes <= target.nodes.most && spares <= max_spares(target, nodes))
-    return std::nullopt;
+  if (nodes == nearest_size(target, nodes) && spares <= max_spares(target, nodes)) return std::nullopt;
   const std::string later = spares > 0 ? fmt::format(", and {} to add later", spares) : "";
   if (!target.roles.empty())
     return Lack{.reason =
                     fmt::format("target {} has {} nodes and tests a group of {}, but the run needs a group of {}{}",
                                 target.name, cluster_size(target, 0), plan_text(target.nodes), nodes, later)};
-  return Lack{.reason = fmt::format("target {} declares `nodes: {}`, but the run needs {}{}", target.name,
-                                    plan_text(target.nodes), nodes, later)};
+  return Lack{.reason = fmt::format(
+                  "target {} declares `nodes: {}`, but the run needs {}{}", target.name,
+                  target.sizes.empty() ? plan_text(target.nodes) : fmt::format("[{}]", fmt::join(target.sizes, ", ")),
+                  nodes, later)};
 }
 
 std::optional<Lack> Capabilities::lack_of(const ClientBehaviors& behaviors) const {

@@ -95,13 +95,15 @@ void describe_growth(Keys& keys, GrowthAllowance& growth) {
            "Glob patterns, relative to `${data}`, for files and directories that do not count");
 }
 
-// A measurement only ever lengthens a default bound, so that a lucky one cannot cause a false alarm.
+// A measurement only ever lengthens a default bound, so that a lucky one cannot cause a false alarm. It does so only up
+// to a limit that the build cannot influence: half a minute, or the time that the file allows for a start.
 void derive_timeouts(const YamlNode& root, const Calibration& measured, Target& target) {
+  const nanoseconds limit = std::max<nanoseconds>(30s, target.ready_within);
   const YamlNode* ready = find(root, "ready");
   if (ready == nullptr || find(*ready, "within") == nullptr)
     target.ready_within = std::max(target.ready_within, 5 * measured.startup);
   if (find(root, "elects-within") == nullptr)
-    target.elects_within = std::max(target.elects_within, recovery_bound(measured));
+    target.elects_within = std::clamp(recovery_bound(measured), target.elects_within, limit);
   // Timeouts are usually random between T and 2T, and the first of two expires after 4/3 T on average.
   if (target.election_timeouts.empty() && measured.failover > 0s)
     target.election_timeouts[""] = std::clamp<nanoseconds>(measured.failover * 3 / 4, 50ms, 1min);
@@ -110,14 +112,28 @@ void derive_timeouts(const YamlNode& root, const Calibration& measured, Target& 
 }  // namespace
 
 void describe_limits(Keys& keys, Target& target) {
-  keys.add("nodes", target.nodes, an_integer_range("number of nodes", 1, most_nodes),
-           "[Cluster sizes](#limits) that work, including spares, such as `3` or `3..5`");
+  const auto range = an_integer_range("number of nodes", 1, most_nodes);
+  const auto list = a_list(an_integer(1, most_nodes), "[3, 5]");
+  const Given nodes = keys.add("nodes", range | list,
+                               "[Cluster sizes](#limits) that work, including spares, such as `3`, `3..5` or `[3, 5]`");
+  if (nodes && nodes->node.kind == YamlNode::Kind::list) {
+    for (const std::int64_t size : list.read(*nodes)) target.sizes.push_back(static_cast<int>(size));
+    std::ranges::sort(target.sizes);
+    target.nodes = {target.sizes.front(), target.sizes.back()};
+  } else if (nodes) {
+    target.nodes = range.read(*nodes);
+  }
+  keys.show(range.print(target.nodes));
   keys.add("growth", target.growth, a_section<GrowthAllowance>(describe_growth),
            "[How much resources may grow](#growth-allowances)");
   keys.add("storage", target.is_volatile, a_choice("storage", {{"disk", false}, {"memory", true}}),
            "With `memory`, the system [keeps nothing on disk](#limits)");
-  keys.add("leases", target.always_reads_by_lease, a_choice("lease policy", {{"on-request", false}, {"always", true}}),
-           "With `always`, reads in every mode may rely on a lease, so clock faults change only wall clocks");
+  if (keys.add("leases", target.always_reads_by_lease,
+               a_choice("lease policy", {{"on-request", false}, {"always", true}}),
+               "Whether only the read mode `lease` may rely on a lease, or every mode; it limits [clock "
+               "faults](faults.md#clocks)",
+               {.by_default = "unknown"}))
+    target.reads_by_lease_only_on_request = !target.always_reads_by_lease;
   keys.add("quorums", target.has_flexible_quorums,
            a_choice("kind of quorum", {{"majority", false}, {"flexible", true}}),
            "With `flexible`, scenarios allow two of four voters to commit");

@@ -33,7 +33,7 @@ Plan general_plan(const Target& target, std::uint64_t seed) {
 TEST(Calibration, DerivesTheUndeclaredTimeoutsAndIsRecordedInTheFile) {
   const TargetFile file = with_calibration(minimal_target(), slow_system);
   EXPECT_EQ(file.target.ready_within, 20s);
-  EXPECT_EQ(file.target.elects_within, 60s);
+  EXPECT_EQ(file.target.elects_within, 30s) << "a slow build is not its own standard";
   EXPECT_EQ(election_timeout(file.target, {}), 6s);
   EXPECT_EQ(parse_target(file.yaml, "x.yaml"), file.target);
 }

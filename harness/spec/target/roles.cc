@@ -45,7 +45,13 @@ std::vector<std::string> replica_hosts(const Target& target) {
   return {nodes.begin(), nodes.end()};
 }
 
+int nearest_size(const Target& target, int nodes) {
+  nodes = std::clamp(nodes, target.nodes.least, target.nodes.most);
+  return target.sizes.empty() ? nodes : *std::prev(std::ranges::upper_bound(target.sizes, nodes));
+}
+
 int max_spares(const Target& target, int nodes) {
+  if (!target.sizes.empty()) return 0;
   const auto room = target.roles.empty() ? target.nodes.most : std::ssize(replica_hosts(target));
   return std::max(0, static_cast<int>(room) - nodes);
 }

@@ -85,6 +85,7 @@ const Role* role_of_group(const Target& target, const std::string& group);
 std::vector<std::string> replica_hosts(const Target& target);
 // How many spares a script can have beside a group of this size.
 int max_spares(const Target& target, int nodes);
+int nearest_size(const Target& target, int nodes);  // that the group under test supports; between two, the smaller
 // With roles, the spares are nodes of the cluster, so none is added for them.
 int added_spares(const Target& target, int spares);
 

@@ -230,6 +230,7 @@ void choose_group_under_test(const Setting& blamed, Target& target) {
   if (!role.leader)
     refuse(blamed, fmt::format("the role {} is under test and has no leader probe; add leader to it", role.name));
   target.leader = role.leader;
+  target.sizes.clear();
   target.nodes.least = target.nodes.most = static_cast<int>(role.nodes.size());
 }
 

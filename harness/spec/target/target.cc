@@ -273,7 +273,8 @@ void describe_start(Keys& keys, Target& target) {
            "Extra arguments for the first node, such as `[--bootstrap]`");
   keys.add("other-node-args", target.words_of_others, an_argument_list(R"(["--join=${first.ip}:80"])"),
            R"(Extra arguments for all other nodes, such as `["--join=${first.ip}:80"]`)");
-  if (const Given map = keys.add("environment", map_shape(a_string()), "Environment variables to add to ordeal's own"))
+  if (const Given map = keys.add("environment", map_shape(a_string()),
+                                 "Environment variables, besides the [few that nodes inherit](#secrets)"))
     target.environment = read_environment(*map);
   keys.add("directory", target.directory, a_template(),
            "Working directory of the server; use `${data}` if the server stores its files there",

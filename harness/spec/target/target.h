@@ -143,7 +143,7 @@ struct Target {
   std::vector<std::string> command;  // command[0] usually ${binary}
   std::vector<std::string> words_of_first{};         // added for the first node, which starts the cluster ...
   std::vector<std::string> words_of_others{};        // ... and for the nodes that join it
-  std::map<std::string, std::string> environment{};  // added to that of the harness
+  std::map<std::string, std::string> environment{};  // added to what the nodes inherit
   std::map<std::string, NodeProgram> programs{};     // by their names; empty: faults strike the whole node
   std::vector<NodeFile> files{};
   std::vector<SetupStep> setup{};
@@ -156,13 +156,15 @@ struct Target {
   // The silence of a leader after which the first node stands for election, by the choices of the knob `timing`; by ""
   // where no choice is made. Empty: not told.
   std::map<std::string, std::chrono::nanoseconds> election_timeouts{};
-  std::optional<Calibration> calibration{};  // nullopt: still to be measured
-  nemesis::Range<int> nodes{1, 250};         // the cluster sizes that work, including spares
-  bool is_volatile = false;                  // it keeps nothing on disk, so no node may ever be restarted
-  bool always_reads_by_lease = false;        // whatever the read mode
-  bool has_flexible_quorums = false;         // a commit may need fewer voters than an election
-  bool forwards_writes = false;              // so a follower that rejects them for long is stuck
-  bool is_self_contained = false;            // its program may share the machine's network without the user's consent
+  std::optional<Calibration> calibration{};     // nullopt: still to be measured
+  nemesis::Range<int> nodes{1, 250};            // the cluster sizes that work, including spares
+  std::vector<int> sizes{};                     // those within `nodes`, in ascending order; empty: all
+  bool is_volatile = false;                     // it keeps nothing on disk, so no node may ever be restarted
+  bool always_reads_by_lease = false;           // whatever the read mode
+  bool reads_by_lease_only_on_request = false;  // as the target file declares
+  bool has_flexible_quorums = false;            // a commit may need fewer voters than an election
+  bool forwards_writes = false;                 // so a follower that rejects them for long is stuck
+  bool is_self_contained = false;  // its program may share the machine's network without the user's consent
   std::vector<std::string> unsupported_workloads{}, unsupported_faults{};
   Limits limits{};
   std::string build{};  // the file or directory that identifies the build; empty: derived from the command

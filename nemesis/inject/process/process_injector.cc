@@ -75,6 +75,7 @@ class ProcessInjector final : public Injector {
     Nodes nodes;
     std::optional<std::string> program;  // nullopt: every process of the nodes
     Evidence evidence;
+    bool restarts = true;
     bool keeps_down(const Node& node, const std::string& name) const {
       return kind == Kind::kill && program == name && nodes.contains(node);
     }
@@ -105,6 +106,7 @@ Evidence ProcessInjector::inject(std::uint64_t id, const Fault& fault, const Aim
                                                             : Kind::pause;
   const auto [active, is_new] = active_.emplace(id, Active{kind, aim.nodes, program_in(fault), {}});
   assert(is_new);
+  if (const auto* kill = std::get_if<Kill>(&fault)) active->second.restarts = kill->restart;
   Findings findings;
   if (aim.nodes.empty()) findings.note("no node was selected");
   if (kind == Kind::pause) {
@@ -199,8 +201,10 @@ Evidence ProcessInjector::heal(std::uint64_t id) {
         end_starvation(id, node, findings);
       else if (fault.program)
         bring_back(id, node, *fault.program, findings);
-      else
+      else if (fault.restarts)
         bring_up(id, node, findings);
+      else
+        down_by_[node].erase(id);
     } catch (const std::exception& error) {
       failures += fmt::format("{}{}", failures.empty() ? "" : "; ", error.what());
     }

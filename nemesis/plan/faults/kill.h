@@ -17,6 +17,7 @@ struct Kill {
 
   Selector selector;
   std::optional<std::string> program = std::nullopt;  // nullopt: every process of the node
+  bool restart = true;  // false: the node stays down, unless it is removed and added as a new server
   bool operator==(const Kill&) const = default;
 };
 
@@ -28,12 +29,17 @@ struct KillSpec {
   Repeat repeat{1,
                 {std::chrono::milliseconds(1), std::chrono::milliseconds(20)},
                 {std::chrono::milliseconds(5), std::chrono::milliseconds(500)}};
+  bool restart = true;
   bool operator==(const KillSpec&) const = default;
 
   static void describe(auto& settings) {
     settings.choice(struck_nodes, &KillSpec::targets, &Kill::selector);
     settings.choice(struck_programs, &KillSpec::programs, &Kill::program);
     settings.plan_only(repeated, &KillSpec::repeat);
+    settings.same({.name = "restart",
+                   .help = "Without it, the node stays down; a majority is always spared",
+                   .often_unsaid = true},
+                  &KillSpec::restart, &Kill::restart);
   }
   std::vector<Demand> demands() const { return demands_of_programs(programs, "kill: programs"); }
   static KillSpec widest(const RunSize&) { return {.targets = every_selector()}; }

@@ -299,7 +299,7 @@ script::Script storage_script(std::uint64_t seed, const Capabilities& capabiliti
   Profile profile = storage_profile(row.focus, capabilities, random);
   if (!row.is_repeated) {
     profile.scale.episodes = 1;
-    profile.settings.nodes = std::clamp(3, capabilities.target.nodes.least, capabilities.target.nodes.most);
+    profile.settings.nodes = nearest_size(capabilities.target, 3);
   }
   ClusterModel model(std::move(profile), capabilities, random);
   model.start(/*with_load=*/true);

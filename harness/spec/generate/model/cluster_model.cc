@@ -48,6 +48,7 @@ void ClusterModel::conclude(bool every_voter_leads) {
   if (every_voter_leads) require_every_voter_leads();
   // It may reject the final reads.
   for (const std::string& learner : Names(learners)) complete(Change::remove, learner);
+  maybe_lose_node();
 }
 
 script::Script ClusterModel::take_script(std::string_view strategy, std::string_view row, std::uint64_t seed) {

@@ -66,6 +66,7 @@ class ClusterModel : public Builder {
   void degrade(const std::string& subject);
   void maybe_change_clocks(const Names& nodes);
   void fail_other_role();
+  void maybe_lose_node();  // no episode can follow
   void heal_everything();
   Heal some_action(const std::string& node);
   void start_action(const std::string& node);

@@ -135,6 +135,28 @@ void ClusterModel::fail_other_role() {
   degradations.push_back(inject(fault, Names()));
 }
 
+// The others must serve while a crashed node stays down, which a quick restart would hide. A node that keeps its data
+// in memory gets no other crash. It stays down, or is replaced by a new server.
+void ClusterModel::maybe_lose_node() {
+  const bool restarts = capabilities.can({nemesis::KillSpec{}});
+  const bool may_kill = restarts ? profile.has(Failure::kill) : capabilities.can({nemesis::KillSpec{.restart = false}});
+  const bool is_settled = absences.empty() && degradations.empty() && attempts.empty() && !has_new_member;
+  if (!may_kill || !is_settled || largest_minority() == 0 || !one_in(restarts ? 6 : 2)) return;
+  await_leader();
+  const std::string lost = restarts || !one_in(4) ? leader : random.one_of(followers());
+  absences.push_back({{lost}, inject(nemesis::Kill{.selector = {}, .restart = restarts}, {lost})});
+  await_leader();
+  commit();
+  const bool replaces = !restarts && capabilities.can(nemesis::Ability::members) && !one_in(3);
+  if (!restarts && !replaces) return;
+  if (replaces) complete(Change::remove, lost);
+  heal_everything();
+  if (replaces) complete(Change::add, lost);
+  if (!learners.empty()) complete(Change::promote, lost);
+  await_leader();
+  require_catch_up();
+}
+
 void ClusterModel::heal_everything() {
   Heal all;
   for (const Heal& fault : std::exchange(degradations, {})) all.names = joined(all.names, fault.names);
