@@ -128,14 +128,14 @@ asio::awaitable<void> NodeProcesses::kill_when_halted(Node& node) {
 // After a disk error or a corruption, a panic is the usual way to shut down.
 bool NodeProcesses::has_panicked(const Node& node, const os::ExitStatus& status) const {
   std::unique_lock lock(mutex_);
-  const bool may_abort = node.may_abort;
+  const bool may_abort = node.may_abort || node.is_damaged;
   const bool has_failed = status.code().value_or(0) != 0 || (may_abort && status.means_signal(SIGABRT));
-  if (node.is_damaged || !has_failed || status.means_signal(target_.stop_signal)) return false;
+  if (!has_failed || status.means_signal(target_.stop_signal)) return false;
   const NodeLog::Position from = node.exit_wanted ? node.before_stop : NodeLog::Position();
   lock.unlock();
   return std::ranges::any_of(node.log.lines_after(from, longest_report), [&](const std::vector<std::string>& lines) {
     const CrashReport report = crash_report({.node = {}, .status = status, .last_lines = lines});
-    // A panic may be how a server stops after a disk error, but a nil pointer never is.
+    // A panic may be how a server stops after such a fault, but a nil pointer never is.
     if (may_abort) return is_programming_error(report.cause);
     return (is_crash_exit(status, report.excerpt) || is_programming_error(report.cause)) &&
            report.cause.find("LeakSanitizer") == std::string::npos;

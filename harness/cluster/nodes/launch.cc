@@ -2,10 +2,13 @@
 
 #include <fcntl.h>
 #include <linux/close_range.h>
+#include <re2/re2.h>
 #include <sched.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdlib>
+#include <cstring>
 #include <filesystem>
 #include <string>
 #include <utility>
@@ -27,6 +30,20 @@ void close_others_on_exec() {
 }
 
 }  // namespace
+
+// A server may log its environment, and CI publishes its logs.
+std::map<std::string, std::string> inherited_by_nodes() {
+  static const RE2 is_needed(
+      R"(PATH|HOME|USER|LOGNAME|SHELL|TERM|TZ|TMPDIR|LANG|LANGUAGE|(LC|LD|XDG|SSL_CERT|MALLOC|GLIBC|GCOV|LLVM)_\w+|\w+SAN_OPTIONS|)"
+      R"(GO(COVERDIR|DEBUG|GC|MAXPROCS|MEMLIMIT|RACE|TRACEBACK)|CLASSPATH|_?(JAVA|JDK)_\w+|PYTHON\w+|VIRTUAL_ENV|)"
+      R"((PYENV|CONDA|RUST|DOTNET|ERL|NODE|GEM)_\w+|RUBY(LIB|OPT)|PERL5LIB)");
+  std::map<std::string, std::string> variables;
+  for (char** variable = ::environ; *variable != nullptr; ++variable) {
+    const std::string name(*variable, std::strcspn(*variable, "="));
+    if (RE2::FullMatch(name, is_needed)) variables.emplace(name, std::getenv(name.c_str()));
+  }
+  return variables;
+}
 
 os::Process launch(os::Command command, const SandboxNode& node, int disk_socket) {
   const auto enter_image = node.container ? node.container->adapt(command) : nullptr;

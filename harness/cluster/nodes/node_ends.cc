@@ -109,7 +109,8 @@ void NodeProcesses::record_end(Node& node, pid_t pid, int wait_status) {
   exit.may_be_removed =
       may_be_removed && !exit.expected && !os::is_crash(wait_status) && !has_panicked(node, exit.status);
   if (!exit.expected || !exit.declared_message.empty()) exit.last_lines = lines_of_exit(node.log, exit, before_stop);
-  node.log.mark(fmt::format("{} (pid {}) ended at {:.3f} s: {}{}", node.name(), pid, in_seconds(exit.time), exit.status,
+  node.log.mark(fmt::format("{} (pid {}){}{:.3f} s: {}{}", node.name(), pid, ended_mark, in_seconds(exit.time),
+                            exit.status,
                             is_explained    ? explained_mark
                             : exit.expected ? ""
                                             : unexpected_mark));

@@ -65,14 +65,21 @@ TEST(NodeEnds, ACrashIsTheNodesOwnDoingEvenWhileItsExitIsWanted) {
 }
 
 TEST(NodeEnds, AnAbortIsExpectedOnlyInResponseToADiskError) {
-  for (const std::string_view why : {disk_error_injected, std::string_view("it was removed")}) {
+  const struct {
+    std::string_view why;
+    const char* command;
+    bool is_expected;
+  } table[]{{disk_error_injected, "/give-up", true},
+            {disk_error_injected, "/abort", false},  // a failed assertion
+            {"it was removed", "/give-up", false}};
+  for (const auto& [why, command, is_expected] : table) {
     FakeCluster cluster(loopback_nodes(1));
     cluster.start();
     cluster.processes->permit_exit("n1", why);
     cluster.clock_offset = std::chrono::seconds(10);  // a slow crash handler
-    cluster.tell("n1", "/abort");
+    cluster.tell("n1", command);
     EXPECT_EQ(cluster.processes->await_exit("n1", long_enough), "signal 6");
-    EXPECT_EQ(cluster.processes->exits().at(0).expected, why == disk_error_injected);
+    EXPECT_EQ(cluster.processes->exits().at(0).expected, is_expected) << why << command;
   }
 }
 

@@ -100,13 +100,17 @@ void NodeProcesses::launch_one(Node& node) {
   const os::Descriptor disk_socket(node.intercept_calls(controls_clocks_, intercepts_reads_));
   os::Command program{.arguments = arguments,
                       .environment = environment_of(target, variables),
+                      .inherits_environment = false,
                       .directory = description.folder / substitute(target.directory, variables),
                       .output = logs[0].get(),
                       .errors = logs[1].get()};
   add_sdk_environment(sdk_output_file(description.folder, ++node.starts), program.environment);
   if (target.checks_sanitizers) send_sanitizer_reports_to_log(program.environment);
   program.environment[std::string(node_mark)] = description.folder.native();
-  if (!description.sandbox.container) add_coverage_environment(description.folder, program.environment);
+  if (!description.sandbox.container) {
+    add_coverage_environment(description.folder, program.environment);
+    program.environment.merge(inherited_by_nodes());
+  }
   if (controls_clocks_) program.at_first_instruction = [&](pid_t stopped) { node.clock->control(stopped); };
   const bool removing = [&] {
     const std::lock_guard lock(mutex_);

@@ -305,6 +305,12 @@ void ClusterObserver::node_started(const nemesis::Node& name) {
   if (tracker_) tracker_->started(name);
 }
 
+void ClusterObserver::spare(const nemesis::Node& name, milliseconds time) {
+  const std::lock_guard lock(state_->mutex);
+  ObservedNode& node = state_->nodes.at(name);
+  for (const auto& [kind, request] : node.probes->requests) node.backoff_until[kind] = steady_clock::now() + time;
+}
+
 void ClusterObserver::forget_terms() {
   const std::lock_guard lock(state_->mutex);
   state_->found_term = 0;

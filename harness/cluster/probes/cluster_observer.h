@@ -47,6 +47,8 @@ class ClusterObserver final : public ClusterStatus {
   void node_ended(const nemesis::Node& node, bool all_programs = true);
   // Until this is called, a node that has ended and refuses connections is contacted only once a second.
   void node_started(const nemesis::Node& node);
+  // The node gets no probe for this time or until its next start, and counts as refusing them.
+  void spare(const nemesis::Node& node, std::chrono::milliseconds time);
   void forget_terms();                                    // a restored cluster counts them from the beginning
   std::int64_t life_of(const nemesis::Node& node) const;  // how often it has ended
 

@@ -7,6 +7,7 @@
 #include <cassert>
 #include <vector>
 
+#include "harness/cluster/probes/cluster_observer.h"
 #include "harness/cluster/probes/node_probe.h"
 #include "harness/record/logs/log_marks.h"
 #include "harness/record/redaction/printable.h"
@@ -156,7 +157,15 @@ nemesis::Reply TargetControl::remove(const nemesis::Node& asked, const nemesis::
   // The node may end before the answer arrives, or learn of its removal in a later life.
   using enum NodeProcesses::Removal;
   nodes_.expect_removal(member.node, requested);
+  // A probe can crash a server that is shutting down, while the others still need it to learn of the commit. Without a
+  // response, the server may be a member that leads, so the probes resume after the time that a commit usually takes.
+  using namespace std::chrono_literals;
+  const auto spare = [&](Within time) {
+    if (target_.members->removed_ends) nodes_.observer().spare(member.node, time);
+  };
+  spare(1h);
   nemesis::Reply reply = send(target_.members->remove, asked, member, within);
+  if (!reply.accepted) spare(reply.in_doubt ? 2s : 0s);
   if (!reply.in_doubt) nodes_.expect_removal(member.node, reply.accepted ? accepted : rejected);
   return reply;
 }

@@ -76,6 +76,7 @@ std::string answer(const std::string& command, const std::string& argument, int&
   if (command == "/write") std::printf("%s\n", argument.c_str());
   if (command == "/exit") std::exit(std::atoi(argument.c_str()));
   if (command == "/abort") std::fprintf(stderr, "Assertion failed: as told\n"), std::abort();
+  if (command == "/give-up") std::fprintf(stderr, "cannot write the log\n"), std::abort();
   if (command == "/append") append_or_end(argument);
   if (command == "/sync") sync_or_end();
   if (command == "/child") sleep_in_child(false);

@@ -125,6 +125,9 @@ std::vector<FailureMoment> HistoryDigest::moments_of(checker::CheckKind check) c
 
 void HistoryDigest::observe_client(const Event& event) {
   const std::optional<nanoseconds> invoked = statistics_.observe(event);
+  if (event.type == EventType::invoke && event.f == "write" && event.value.is_nil()) deleting_.insert(event.process);
+  if (event.type != EventType::invoke && deleting_.erase(event.process) > 0)
+    ++(event.type == EventType::ok ? deletes_.ok : event.type == EventType::fail ? deletes_.fail : deletes_.info);
   if (event.type != EventType::invoke) {
     slicer_.add(event.time, event.type, invoked ? std::optional(event.time - *invoked) : std::nullopt);
   } else if (invoked) {  // the earlier operation of this process never completes
@@ -141,6 +144,12 @@ bool HistoryDigest::is_under_load(nanoseconds time) const {
 void HistoryDigest::count_into(Results& results) const {
   results.operations.clear();
   for (const auto& [f, counts] : statistics_.outcomes()) results.operations[f] = {counts.ok, counts.fail, counts.info};
+  // A delete is a write of nil in the history, but another request, which may never work.
+  if (deletes_.ok + deletes_.fail + deletes_.info > 0) {
+    OutcomeCounts& writes = results.operations["write"];
+    writes = {writes.ok - deletes_.ok, writes.fail - deletes_.fail, writes.info - deletes_.info};
+    results.operations["delete"] = deletes_;
+  }
   results.errors = {statistics_.errors().begin(), statistics_.errors().end()};
   const checker::Durations& latencies = statistics_.latencies();
   results.latencies = {.p50 = latencies.quantile(0.50), .p99 = latencies.quantile(0.99), .max = latencies.max()};

@@ -78,6 +78,8 @@ class HistoryDigest {
   std::uint64_t events_ = 0;
   std::chrono::nanoseconds end_{0};
   checker::HistoryStatistics statistics_;
+  std::set<checker::Process> deleting_;
+  OutcomeCounts deletes_;
   TimeSlicer slicer_;
   FaultSpans faults_;
   std::vector<Leadership> leaders_, inferred_leaders_;

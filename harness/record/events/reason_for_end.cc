@@ -83,6 +83,10 @@ bool is_programming_error(const std::string& cause) {
   static const RE2 mistake(
       R"(^Exception in thread ".*" java\.lang\.(NullPointer|\w*IndexOutOfBounds|ClassCast|Arithmetic)Exception\b|)"
       R"(^panic: (runtime error: |assignment to entry in nil map|interface conversion: )|Assertion `.*' failed|)"
+      R"(^(panic|fatal error): (send on closed channel|close of (closed|nil) channel|sync: |concurrent map )|)"
+      R"((?i:\bassertion (`.*` )?failed)|Option::unwrap\(\)` on a `None`|entered unreachable code|index out of bounds: |)"
+      R"(attempt to \w+ with overflow|^(free|malloc)\(\): |^double free |stack smashing detected|)"
+      R"(what\(\): +(bad optional access|std::get: |vector::_M_range_check|(unordered_)?map::at)|)"
       R"(^(Assertion|Attribute|Index|Key|Name|Reference|Type|UnboundLocal|ZeroDivision)Error\b)");
   return RE2::PartialMatch(cause, mistake);
 }

@@ -60,6 +60,19 @@ TEST(CrashedDuringSetup, IsACrashThatTheCommandLineAndTheMachineDoNotExplain) {
   }
 }
 
+TEST(ProgrammingError, IsWhatNoFaultCanAskFor) {
+  for (const char* cause : {"panic: runtime error: index out of range [3]", "panic: assertion failed: durable <= last",
+                            "panic: send on closed channel", "fatal error: sync: unlock of unlocked mutex",
+                            "free(): double free detected in tcache 2", "  what():  bad optional access",
+                            "assertion `left == right` failed", "called `Option::unwrap()` on a `None` value",
+                            "internal error: entered unreachable code"})
+    EXPECT_TRUE(is_programming_error(cause)) << cause;
+  for (const char* cause :
+       {"panic: sync /data/wal: input/output error", "fatal error: cannot write", "  what():  No space left on device",
+        "called `Result::unwrap()` on an `Err` value: Os { code: 5 }"})
+    EXPECT_FALSE(is_programming_error(cause)) << cause;
+}
+
 TEST(FinalCrashLine, MayBeFollowedByALaunchersLineButNotByAnotherCause) {
   const std::pair<std::vector<std::string>, bool> table[] = {
       {{"failpoint a", "start.sh: the server failed with status 2"}, true},

@@ -193,11 +193,10 @@ class Scanner {
     end_report();
     report_ = {text};
     const bool is_late_disk_error = has_survived_ && mentions_disk_error(piece);
-    found_.push_back({.node = {},
-                      .file = {},
-                      .line = line_,
-                      .text = std::move(text),
-                      .permitted_because = is_late_disk_error ? std::string(disk_error_injected) : permitted_because_});
+    std::string excuse = is_late_disk_error ? std::string(disk_error_injected) : permitted_because_;
+    if (!excuse.empty() && is_programming_error(text)) excuse.clear();  // no fault asks for one
+    found_.push_back(
+        {.node = {}, .file = {}, .line = line_, .text = std::move(text), .permitted_because = std::move(excuse)});
   }
 
   const AlarmMatcher& alarms_;

@@ -13,6 +13,7 @@ inline constexpr std::string_view new_server_mark = "new server with ID ";  // o
 inline constexpr std::string_view rearranged_mark = "data is restored, recovered or moved from here on";
 // The parts of these lines that log_alarms.h searches for:
 inline constexpr std::string_view starting_mark = "starting ";  // at the beginning, when a node is started
+inline constexpr std::string_view ended_mark = " ended at ";
 inline constexpr std::string_view disk_error_injected = "a disk error was injected";  // a reason why a node may end
 inline constexpr std::string_view may_end_mark = " may end: ";                        // followed by the reason
 inline constexpr std::string_view expected_crash_mark = "an action may crash the node with ";  // followed by a pattern
