@@ -66,6 +66,8 @@ exec """))
         self.assertEqual({cause: (bug["id"], bug["status"]) for cause, bug in second.items()},
                          {"listener": (first["listener"]["id"], "recurring"),
                           "snapshot": (first["snapshot"]["id"], "known")})
+        self.assertIn('target: target, log: "no snapshot for peer', first["snapshot"]["known_entry"])
+        self.bugs(1, [{**entry, "target": "another"}], says="2 new failures")
         self.bugs(0, [{"failure": "log-alarms/*"}], says="covers runs that look like 2 different bugs")
         self.expect_report(1, self.tests[0], says=r"Unusual: .*the listener stopped.* brief .*brief.txt")
 
@@ -95,6 +97,15 @@ class KnownFailures(Findings):
                 self.campaign_that_knows(1, test, listed, says="1 new failure.* Next: .* shrink")
                 new = [one["fingerprint"] for one in json.loads(self.summary())["failures"] if not one["known"]]
                 self.assertEqual(new, [fingerprint])
+
+    def test_the_log_of_an_entry_excuses_no_crash_of_a_later_life(self):
+        script = 'if mkdir "$4/first"; then echo "no snapshot 7 for peer"; timeout 1 "$0" "$@"; echo "panic: a" >&2; '
+        script += 'exit 2; fi; exec "$0" "$@"'
+        self.target(command=["sh", "-c", script, "${binary}", "${node}", "${ip}", "${first.ip}", "${data}"])
+        known = [{"failure": "exits/*", "log": "no snapshot * for peer"}]
+        for trait, codes in (None, (0, 2)), ("aborts", 1):
+            self.build(trait)
+            self.expect(codes, *self.campaign(self.plan(4, fault("kill", ["n1"], 1.5), nodes=1), known=known))
 
     def test_a_frequent_alarm_hides_no_later_one(self):
         self.target(**{"log-alarms": ["slow apply", "lost an entry"]})
@@ -275,13 +286,21 @@ class Green(Findings):
 
     def test_secrets_of_the_environment_reach_no_stored_file(self):
         self.environment = {"DEPLOY_TOKEN": "open-sesame-77", "SOURCE": "https://me:open-sesame-78@localhost/a.git",
-                            "UPLOADER": "q7Lw0opensesame79xK2mZ", "MOTTO": "plain-words-stay"}
+                            "UPLOADER": "q7Lw0opensesame79xK2mZ", "MOTTO": "plain sesame",
+                            "JAVA_MOTTO": "plain-words-stay", "JAVA_PASSWORD": "open-sesame-80"}
         launcher = self.root / "launch"
         launcher.write_text(launcher.read_text().replace("exec ", "env >&2; exec "))
         self.build("forgets")
         self.expect(1, "scenario", self.restart())
         self.assertIn(b"plain-words-stay", self.stored_bytes())
         self.assertNotIn(b"sesame", self.stored_bytes())
+
+    def test_deletes_that_never_work_are_not_hidden_among_the_writes(self):
+        http = json.loads((self.root / "target.yaml").read_text())["http"]
+        self.target(http={**http, "delete": {"url": "/unknown/${key}"}})
+        delete = {"invoke": {"at": "n1", "write": "nil", "expect": ["ok", "fail", "info"]}}
+        self.expect((0, 2), *self.campaign(self.scenario(write(1), *[delete] * 10, write(2), READ)))
+        self.assertEqual(json.loads(self.summary())["never_worked"], ["delete operations"])
 
     def test_a_short_search_is_amber_and_leads_to_a_longer_one(self):
         self.target(nodes=1)
@@ -343,6 +362,12 @@ class Exits(Findings):
         for trait, code, says in ("panics-at-error", 0, ""), ("follows-nil-at-error", 1, "exits/runtime-error-inv"):
             self.build(trait)
             self.simulate(code, self.plan(6, fault("io-error", ["n1"], 1, 0.5, calls=["write"]), rate=20), says)
+
+    def test_a_node_may_panic_at_a_corrupted_file_but_not_with_a_nil_pointer(self):
+        self.target(disk={"corruptible": [{"files": "index", "kinds": ["bit-flip"]}]})
+        for trait, code in (None, 0), ("follows-nil-at-error", 1):
+            self.build("writes-index-once", "checks-index", trait)
+            self.simulate(code, self.plan(5, fault("corrupt-file", ["n3"], 1, kinds=["bit-flip"]), rate=40))
 
     def test_a_member_must_not_panic_while_it_joins_or_leaves(self):
         panic = "printf 'panic: out of range\\n\\ngoroutine 7:\\n' >&2; exit 2"

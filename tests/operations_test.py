@@ -123,6 +123,12 @@ class Store(Operations):
                           {"member": {"promote": "spare2", "at": "L"}}, write("a", 1, at="spare2"), spares=2)
         self.try_traits(test, [(None, VALID, ""), ("move-promotes", FAILED, "became a voter without a promotion")])
 
+    def test_a_server_that_exits_when_it_is_removed_gets_no_probe_meanwhile(self):
+        test = self.steps({"sleep": "50ms"}, {"member": {"remove": "n3", "at": "L"}}, {"sleep": "1s"}, write("a", 1))
+        self.try_traits(test, [("panics-when-removed", FAILED, "failed to find the local ID")])
+        self.describe(members={**json.loads((self.root / "target.yaml").read_text())["members"], "removed": "exits"})
+        self.try_traits(test, [("panics-when-removed", VALID, "")])
+
     def test_a_key_lasts_as_long_as_its_lease(self):
         test = self.plan(18, workload={"name": "lease", "ttl": 1, "keys": 2}, rate=10, clients=3, nodes=1)
         self.try_traits(test, [(None, VALID, "no lease ended early or came back"),
@@ -160,7 +166,7 @@ class Store(Operations):
         self.try_traits(many_keys, [(None, VALID, ""), ("replica-lacks-old-key", FAILED, "audit/missing-write/")])
 
     def test_targets_check_tries_each_operation(self):
-        self.build("recovery-keeps-members")
+        self.build("recovery-keeps-members", "feigns-failover")
         self.describe()
         self.expect(255, "targets", "check", "./target.yaml",
                     says="ok +backup .* FAIL +recover .* ok +move .* ok +lease")

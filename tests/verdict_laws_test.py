@@ -396,7 +396,7 @@ class Runs(Project):
 
     @unittest.skipUnless(os.uname().machine == "x86_64", "needs the x32 system calls")
     def test_a_power_failure_that_can_discard_nothing_gives_no_pass(self):
-        self.build("forgets", "calls-32-bit")
+        self.build("forgets", "calls-32-bit", "feigns-failover")
         self.expect(2, "scenario", self.scenario(write(1), POWER_FAILURE, {"sleep": "1s"}, READ),
                     says="could not discard all unsynced writes .*32-bit")
         self.expect(0, "targets", "check", "./target.yaml", says="- power-failure durability was not tested")

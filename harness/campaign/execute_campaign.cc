@@ -242,15 +242,16 @@ CampaignSummary execute_campaign(const CampaignRequest& flags) {
   SlurmOptions slurm = slurm_options(flags);
   const std::vector<KnownFailure> known =
       campaign.known_file.empty() ? campaign.known : known_failures(campaign.known_file);
-  const auto has_new_failure = [&](const RunRow& run) { return !are_known(known, run.failures, today()); };
-  CampaignOptions options{.batch = {.jobs = campaign.jobs},
-                          .store = flags.store,
-                          .shard = shard_of(flags.shard),
-                          .scratch = flags.scratch,
-                          .is_enough = [&](const RunRow& run) { return flags.stop_on_failure && has_new_failure(run); },
-                          .say = say,
-                          .has_new_failure = has_new_failure,
-                          .known = patterns_in_force(known, today())};
+  const auto has_new_failure = [&](const RunRow& run) { return !are_known(known, run.failures, run.target, today()); };
+  CampaignOptions options{
+      .batch = {.jobs = campaign.jobs},
+      .store = flags.store,
+      .shard = shard_of(flags.shard),
+      .scratch = flags.scratch,
+      .is_enough = [&](const RunRow& run) { return flags.stop_on_failure && has_new_failure(run); },
+      .say = say,
+      .has_new_failure = has_new_failure,
+      .known = [&](const std::string& target) { return patterns_in_force(known, target, today()); }};
   remember_interruptions();
   const os::Descriptor lock =
       locked(fs::absolute(flags.store) / "campaigns" / campaign.name, std::chrono::seconds(flags.resume ? 60 : 0));

@@ -110,7 +110,7 @@ class LocalCampaign {
                             .folder = fmt::format("{}/{:05}", row_.folder, run.number)};
     RunSpec spec = scheduler_.start(left, reserved_);
     if (campaign_.plans[run.plan].source().is_sweep) running_[run.number].seed = spec.test.seed();
-    spec.test.known = options_.known;
+    if (options_.known) spec.test.known = options_.known(spec.test.target.target.name);
     coverage_.prepare(run.build, spec);
     spec.directory = fs::absolute(options_.store) / running_[run.number].folder;
     if (options_.scratch.empty()) return spec;

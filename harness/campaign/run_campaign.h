@@ -28,7 +28,7 @@ struct CampaignOptions {
   std::function<bool(const RunRow& run)> is_enough;  // true: the campaign ends after this run
   std::function<void(const std::string& line)> say;
   std::function<bool(const RunRow& run)> has_new_failure = [](const RunRow& run) { return !run.failures.empty(); };
-  std::vector<KnownPattern> known{};  // for Test::known
+  std::function<std::vector<KnownPattern>(const std::string& target)> known{};  // for Test::known
 };
 
 // hopeless: none of the first runs came to a verdict.

@@ -59,7 +59,7 @@ CommandArguments step_after_pass(const TestRequest& request, const Test& test) {
 // A failure during the calibration fails the command, even if its tests pass.
 int with_calibration_failures(int exit_code, TestImporter& importer, const std::vector<KnownFailure>& known = {}) {
   for (const Results& failed : importer.take_failed_calibrations()) {
-    if (are_known(known, failed.failures, today())) continue;
+    if (are_known(known, failed.failures, failed.target, today())) continue;
     fmt::print(stderr, "FAILED during the calibration: {}; see {}\n", for_terminal(classify_run(failed).reason),
                as_typed(RunDirectory(failed.folder).report()));
     if (exit_code <= static_cast<int>(ExitCode::inconclusive)) exit_code = static_cast<int>(ExitCode::violated);
@@ -128,7 +128,8 @@ int run_with_table(TestFlags flags, const std::vector<std::string>& names) {
       flags.suite.rows.push_back({fmt::format("{:<36} {:<26}", test.settings().name, mutant), test});
     }
   }
-  for (Suite::Row& row : flags.suite.rows) row.test.known = patterns_in_force(known, today());
+  for (Suite::Row& row : flags.suite.rows)
+    row.test.known = patterns_in_force(known, row.test.target.target.name, today());
   const int code = with_calibration_failures(
       run_suite(flags.suite, flags.options(flags.steps ? RunOptions::Output::log : RunOptions::Output::none)), importer,
       known);

@@ -102,7 +102,7 @@ ClusterSession::ClusterSession(SessionOptions options)
       cluster_(*nodes_),
       machine_(recorder_, options_.hosts != nullptr ? std::nullopt : std::optional(options_.folder.path())),
       control_(target_, cluster_) {
-  // The nodes, their commands and the adapter inherit these variables, and may log them.
+  // Commands and the adapter inherit these variables, as the nodes do some, and may log them.
   for (char** variable = ::environ; *variable != nullptr; ++variable)
     add_credentials(credentials_of_inherited(*variable));
   target_.client.guide = cluster_.guide();
@@ -330,17 +330,17 @@ void ClusterSession::stop() {
   } else {
     for (const nemesis::Node& node : cluster_.stop_all()) say(fmt::format("{} did not stop and was killed", node));
   }
-  if (sampler_) sampler_->finish();
-  if (sampler_ && checks_need_samples()) write_file(options_.folder.path() / samples_file, sampler_->finish().to_csv());
+  if (sampler_) write_file(options_.folder.path() / samples_file, sampler_->finish().to_csv());
   rethrow_failures();
 }
 
-// The verdict matters more than these files, so a full disk only costs the files.
+// The verdict matters more than this file, so a full disk only costs the file.
 void ClusterSession::save_observations(const RunDirectory& folder, const Results& results,
                                        const HistoryDigest& history) {
+  const bool has_failed = results.verdict >= checker::Verdict::unavailable;
   try {
-    if (sampler_) write_file(folder.path() / samples_file, sampler_->finish().to_csv());
-    if (!packets_) return;
+    if (!has_failed && !checks_need_samples()) std::filesystem::remove(folder.path() / samples_file);
+    if (!has_failed || !packets_) return;
     const FailureWindow window = locate_failure(results, history, folder);
     const auto capture = packets_->finish(results.zero_unix + window.from, results.zero_unix + window.to);
     write_file(folder.path() / pcap_file, capture.pcap);

@@ -92,7 +92,8 @@ class ClusterSession {
   void read_at_the_end(const std::vector<workloads::Operation>& reads, const ReadBackOptions& options);
   void end_history();
   void stop();
-  // After stop(), if the run failed: writes samples.csv, and failure.pcap if it was requested.
+  // After the checks: keeps samples.csv only if the run failed or its checks need it, and writes failure.pcap if it was
+  // requested.
   void save_observations(const RunDirectory& folder, const Results& results, const HistoryDigest& history);
 
   // Writes a line to ordeal.log and to the terminal.

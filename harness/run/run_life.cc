@@ -34,7 +34,7 @@ int check_and_report(const RunCheckInput& input, const Reporting& reporting) {
   if (const auto& run = input.folder.path(); coverage_request() != nullptr)
     save_behaviors(run, traits_of(run, input.plan, judged.history), judged.history.faults());
   try {
-    if (reporting.save_evidence && verdict != checker::Verdict::valid) reporting.save_evidence(judged);
+    if (reporting.save_evidence) reporting.save_evidence(judged);
   } catch (const std::system_error& error) {  // the verdict matters more
     os::log_warning("some evidence was not saved: {}", error.what());
   }

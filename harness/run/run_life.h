@@ -25,7 +25,7 @@ int run_in_sandbox_with_log(const RunDirectory& folder, const std::function<int(
 
 struct Reporting {
   bool compact = false;  // keep only a small folder (compact_directory.h)
-  // Called unless the run has passed, before the reports are written. May be empty.
+  // Called with the verdict, before the reports are written. May be empty.
   std::function<void(const CheckedRun&)> save_evidence{};
   // Called when the reports are written, to tell the user. May be empty.
   std::function<void(const CheckedRun&)> tell{};

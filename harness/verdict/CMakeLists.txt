@@ -6,7 +6,7 @@ harness_library(verdict
     outside_files.cc register_anomalies.cc run_checks.cc run_coverage.cc sanitizer_finding.cc sdk_finding.cc stage_findings.cc
     command_check.cc decide.cc describe_decision.cc driver_history.cc excuses.cc
     diagnosis/broken_guarantee.cc diagnosis/causality.cc diagnosis/clues.cc diagnosis/contrast.cc
-    diagnosis/experiments.cc diagnosis/passed_runs.cc diagnosis/traits.cc
+    diagnosis/experiments.cc diagnosis/passed_runs.cc diagnosis/traits.cc diagnosis/own_lines.cc
     diagnosis/failing_group.cc diagnosis/failure_title.cc
     diagnosis/find_suspects.cc diagnosis/fingerprint.cc diagnosis/guesses.cc diagnosis/isolations.cc
     diagnosis/replica_facts.cc diagnosis/stale_read.cc diagnosis/suspects.cc

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <span>
 #include <stdexcept>
 #include <utility>
 
@@ -29,7 +30,7 @@
 #include "harness/verdict/diagnosis/failure_title.h"
 #include "harness/verdict/diagnosis/find_suspects.h"
 #include "harness/verdict/diagnosis/fingerprint.h"
-#include "harness/verdict/diagnosis/traits.h"
+#include "harness/verdict/diagnosis/own_lines.h"
 #include "harness/verdict/driver_history.h"
 #include "harness/verdict/excuses.h"
 #include "harness/verdict/exercise_check.h"
@@ -118,6 +119,9 @@ class FinalCheck {
                                                              : std::vector<SanitizerReport>();
         !reports.empty())
       add(Finding{check_name(CheckKind::sanitizers)}, sanitizer_violations(reports));
+    // The load of a calibration ends among its faults, and that of its replay long after them.
+    for (Violation& one : stages_.is_calibration(plan_) ? std::span(evidence_.violations) : std::span<Violation>())
+      one.time = one.time.value_or(out_.results.ended + std::chrono::seconds(3));
     std::vector<Excuse> excuses = excuses_of(plan_, input_.target, stages_);
     add_violations_before(excuses);
     excuses.insert(excuses.end(), declared_exits_.excuses().begin(), declared_exits_.excuses().end());
@@ -161,14 +165,11 @@ class FinalCheck {
   }
 
   void describe(const Decision& decision) {
-    std::vector<std::string> known, logged;
-    for (const auto& [failure, log] : read_known_patterns(input_.folder)) {
-      if (!log.empty() && (decision.failures.empty() || !run_has_logged(input_.folder.path(), log))) continue;
-      known.push_back(failure);
-      if (!log.empty()) logged.push_back(log);
-    }
-    describe_decision(decision, evidence_, faults_without_waits(), known, out_.results);
-    for (RunFailure& failure : out_.results.failures) failure.logged = logged;
+    const std::vector<KnownPattern> known = read_known_patterns(input_.folder);
+    const auto match = [&](const Violation& cause, RunFailure& failure) {
+      match_known(known, own_lines_of(cause, input_.folder.path(), timing_, out_.history.faults()), failure);
+    };
+    describe_decision(decision, evidence_, faults_without_waits(), match, out_.results);
   }
 
   // A fingerprint names a fault that has just ended. The time for which an audit has held the run must not change that.
@@ -291,8 +292,8 @@ class FinalCheck {
   bool is_enabled(CheckKind kind) const { return std::ranges::count(plan_.checks, kind, checker::check_kind) > 0; }
 
   std::unique_ptr<checker::EventCheck> availability() const {
-    return std::make_unique<CheckOfLoad<checker::AvailabilityCheck>>(
-        checker::AvailabilityOptions{.nodes = group_.voters(), .within = plan_.availability_within});
+    return std::make_unique<CheckOfLoad<checker::AvailabilityCheck>>(checker::AvailabilityOptions{
+        .nodes = group_.voters(), .within = plan_.availability_within, .starts_within = input_.target.ready_within});
   }
 
   void observe(const Event& event) {

@@ -75,8 +75,7 @@ TEST(Failures, AreTheViolationsThatFollowFromNoOtherWithSafetyFirst) {
       {{{stalled("liveness"), stalled("availability")}, {early, late}, {"panic: nil map"}},
        "exits/panic-nil-map+liveness+availability+log-alarms"},
       {{{stalled("liveness")}, {early}}, "exits/panic-nil-map liveness/no-recovery"},
-      {{{stalled("availability"), stalled("final-write")}, {early}},
-       "exits/panic-nil-map+availability final-write+availability"},
+      {{{stalled("availability"), stalled("final-write")}, {early}}, "exits/panic-nil-map final-write+availability"},
       {{{}, {early, panic_at(11s, "bad term")}}, "exits/panic-nil-map exits/panic-bad-term"},
       {{{read_of_nil()}, {late}, {"slow apply"}}, "linearizable/stale-read log-alarms/slow-apply exits/panic-nil-map"},
       {{{}, {}, {"slow apply 1", "slow apply 2", "hash mismatch"}}, "log-alarms/slow-apply log-alarms/hash-mismatch"},
@@ -100,7 +99,8 @@ TEST(Failures, IncludeAnOutageThatAMinorityOfCrashedFollowersCannotExplain) {
     bool was_follower;
     std::vector<NodeRecovery> nodes;
     std::size_t failures;
-  } table[] = {{"availability", false, {}, 1},
+  } table[] = {{"availability", false, {}, 2},
+               {"steps", false, {}, 1},
                {"availability", true, {}, 2},
                {"liveness", true, {down, serves, serves}, 1},
                {"liveness", true, {down, stuck, stuck}, 2},
@@ -122,7 +122,7 @@ TEST(Failures, IncludeAnOutageThatAMinorityOfCrashedFollowersCannotExplain) {
 
 TEST(Failures, IncludeAnOutageThatBeganLongAfterACrash) {
   for (const auto& [crashed, failures] : {std::pair(1s, 2U), std::pair(4s, 1U), std::pair(12s, 2U)}) {
-    const Violation outage{.check = "availability", .verdict = Verdict::unavailable, .interval = {4s, 9s}};
+    const Violation outage{.check = "steps", .verdict = Verdict::unavailable, .interval = {4s, 9s}};
     const Results results = decided({outage, crashes_among({panic_at(crashed, "nil map")}, {}).at(0)});
     EXPECT_EQ(results.failures.size(), failures) << crashed.count();
   }

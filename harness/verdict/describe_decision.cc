@@ -75,15 +75,12 @@ RunFailure run_failure_of(const Decision::Failure& decided, const std::vector<Fa
 }  // namespace
 
 void describe_decision(const Decision& decision, const RunEvidence& evidence, const std::vector<FaultSpan>& faults,
-                       const std::vector<std::string>& known, Results& results) {
+                       const MatchKnown& match_known, Results& results) {
   results.verdict = decision.verdict;
   for (const Finding& obligation : evidence.obligations)
     results.findings.push_back(finding_of_check(obligation, decision, evidence));
-  for (const Decision::Failure& decided : decision.failures) {
-    RunFailure& failure = results.failures.emplace_back(run_failure_of(decided, faults, results));
-    failure.is_known =
-        std::ranges::any_of(known, [&](const auto& one) { return fingerprint_matches(one, failure.fingerprint); });
-  }
+  for (const Decision::Failure& decided : decision.failures)
+    match_known(*decided.cause, results.failures.emplace_back(run_failure_of(decided, faults, results)));
   std::ranges::stable_sort(results.failures, {},
                            [](const RunFailure& failure) { return std::pair(failure.is_known, urgency_of(failure)); });
   if (results.failures.empty()) return;

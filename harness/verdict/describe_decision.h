@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -12,9 +13,12 @@
 
 namespace ordeal::harness {
 
-// Sets the verdict, the findings, the failures and their fingerprints. New failures come before those that match
-// `known`, and then urgency_of() decides. If the finding of the first failure begins with another one, sets the title.
+// Sets the members of the failure that depend on the known failures and on the logs.
+using MatchKnown = std::function<void(const Violation& cause, RunFailure& failure)>;
+
+// Sets the verdict, the findings, the failures and their fingerprints. New failures come before known ones, and then
+// urgency_of() decides. If the finding of the first failure begins with another one, sets the title.
 void describe_decision(const Decision& decision, const RunEvidence& evidence, const std::vector<FaultSpan>& faults,
-                       const std::vector<std::string>& known, Results& results);
+                       const MatchKnown& match_known, Results& results);
 
 }  // namespace ordeal::harness

@@ -117,6 +117,15 @@ std::vector<ExerciseCheck::Shortfall> ExerciseCheck::missing_faults(const std::v
         {fmt::format("{} never took effect in {}{}", kind, counted(attempts.total, "attempt"), attempts.last_problem),
          intent.is_directed || attempts.total >= decisive_faults || 2 * effective <= std::ssize(kinds)});
   }
+  // Only these test a failover, whatever the others of their kind have done.
+  Attempts at_leader;
+  for (const FaultSpan& fault : faults) {
+    if (fault.fault.find("leader") == std::string::npos || fault.note.ends_with(faults_suspended_note)) continue;
+    ++at_leader.total;
+    at_leader.worked += fault.effect ? 1 : 0;
+  }
+  if (!intent.checks_steps && at_leader.worked == 0 && at_leader.total >= decisive_faults)
+    missing.push_back({"no fault reached the leader; check the target's `leader` probe, or define one"});
   std::vector<std::string> unreached = intent.fault_kinds;
   std::erase_if(unreached,
                 [&](const std::string& kind) { return std::ranges::count(faults, kind, &FaultSpan::kind) > 0; });

@@ -30,7 +30,9 @@ checker::Finding check_logs(const Target& target, const RunDirectory& folder, co
                             .anomaly = alarm.signature,
                             .node = alarm.node,
                             .lines = {alarm.text},
-                            .evidence = {name, checker::Verdict::invalid, sentence, {place + ": " + alarm.text}}});
+                            .evidence = {name, checker::Verdict::invalid, sentence, {place + ": " + alarm.text}},
+                            .log_file = alarm.file,
+                            .log_line = alarm.line});
     } else if (finding.details.size() < max_alarms_per_node) {
       finding.details.push_back(fmt::format("{}: expected because {}: {}", place, alarm.permitted_because, alarm.text));
     }

@@ -29,11 +29,12 @@ bool was_signalled(const NodeExit& exit, std::chrono::nanoseconds interrupted) {
   return !crashed && exit.time >= interrupted - std::chrono::seconds(1);
 }
 
-// A minority of crashed followers explains only why those nodes do not serve.
+// A minority of crashed followers explains only why those nodes do not serve. No crash explains what the availability
+// check finds, since that is an outage of a healthy majority.
 std::set<CheckKind> outages_explained_by(const NodeExit& crash, bool was_follower, const RunStages& stages) {
   using enum CheckKind;
   std::set<CheckKind> outages;
-  if (!was_follower) outages = {availability, steps};
+  if (!was_follower) outages = {steps};
   // Healing restarts a crashed node, so only a later crash explains why the cluster does not recover.
   const auto own = std::ranges::find(stages.recoveries, crash.node, &NodeRecovery::node);
   if (crash.time < stages.healed && (own == stages.recoveries.end() || !own->ended)) return outages;

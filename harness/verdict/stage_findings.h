@@ -38,8 +38,8 @@ class RunStages {
     return intent.value_or(steps.empty() ? RunIntent() : RunIntent{.checks_steps = true, .min_operations = 0});
   }
 
-  // A calibration records neither an intent nor its load and faults. A replay of it is an ordinary run.
-  bool is_calibration(const Plan& plan) const { return plan.name == "calibration" && !intent && !load_began; }
+  // A calibration records no intent, and has no phase after its load. A replay of it is an ordinary run.
+  bool is_calibration(const Plan& plan) const { return plan.name == "calibration" && !intent && !healed; }
 
   void observe(const checker::Event& event);
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
@@ -25,6 +26,8 @@ struct Violation {
   std::vector<std::string> lines{};                // what the node logged about it
   std::set<checker::CheckKind> explains{};         // for a crash: the checks whose outages it can cause
   checker::Finding evidence{};                     // its sentences and its witness, which decide() does not read
+  std::string log_file{};                          // for an alarm: where it is, relative to the run directory
+  std::uint64_t log_line = 0;
 
   checker::CheckKind kind() const { return checker::check_kind(check); }
 };

@@ -151,6 +151,9 @@ class Primary:
 def respond(path):
     _, verb, *arguments = path.split("/")
     if verb == "status":
+        if "panics-when-removed" in TRAITS and ID == "3" and ADDRESS not in forward("/list", 2)[1]:
+            os.write(2, b"panic: failed to find the local ID\n")
+            os._exit(2)
         is_cut_off = "checks-quorum" in TRAITS and time.monotonic() > last_contact + 1
         leads = primary and (not is_cut_off or "keeps-leading" in TRAITS)
         return 200, json.dumps({"role": "leader" if leads else "follower", "term": 1})
@@ -163,7 +166,15 @@ def respond(path):
     if primary:
         with primary.lock:
             return getattr(primary, verb)(*arguments)
-    with socket.create_connection((PRIMARY, PORT), 2) as peer, peer.makefile() as stream:
+    if verb == "write" and "feigns-failover" in TRAITS:
+        with contextlib.suppress(OSError, IndexError):
+            return forward(path, 0.5)
+        return 200, "-"
+    return forward(path, 2)
+
+
+def forward(path, timeout):
+    with socket.create_connection((PRIMARY, PORT), timeout) as peer, peer.makefile() as stream:
         peer.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
         lines = stream.read().splitlines()
         return int(lines[0].split()[1]), lines[-1]

@@ -92,7 +92,12 @@ class Node:
     def check_index(self):
         while "awaits-peer" in TRAITS and self.name == "n1" and self.has_restarted and not self.reaches_peer():
             time.sleep(0.2)
-        is_damaged = "checks-index" in TRAITS and os.path.exists("index") and open("index").read() != "complete"
+        is_damaged = "checks-index" in TRAITS and os.path.exists("index") and open("index", "rb").read() != b"complete"
+        if "writes-index-once" in TRAITS and not self.has_restarted:
+            with open("index", "w") as file:
+                file.write("complete")
+        if is_damaged and "follows-nil-at-error" in TRAITS:
+            panic("runtime error: invalid memory address")
         if is_damaged and "hangs-on-index" in TRAITS:
             time.sleep(1e6)
         if is_damaged and "sleeps-on-index" in TRAITS:
@@ -246,8 +251,10 @@ class Node:
         with self.lock:
             self.reads += 1
             is_early = not self.has_restarted and self.reads < 40
-            is_faulty = "sometimes-stale" in TRAITS or "stale-early" in TRAITS and is_early
-            if ("stale" in TRAITS or is_faulty and self.reads % 3 == 1) and key in self.cache:
+            # With a fixed period, an audit that reads three nodes in turn would find one of them stale for good.
+            is_faulty = "sometimes-stale" in TRAITS and zlib.crc32(b"%d" % self.reads) % 3 == 1
+            is_faulty |= "stale-early" in TRAITS and is_early and self.reads % 3 == 1
+            if ("stale" in TRAITS or is_faulty) and key in self.cache:
                 return 200, self.cache[key]
             return (200, open("key-" + key).read()) if os.path.exists("key-" + key) else (404, "-")
 
@@ -280,6 +287,11 @@ class Node:
             probe.close()
             if is_unreachable:
                 return self.cache.get(path, (503, "-"))
+        if "feigns-failover" in TRAITS and path.startswith("/write"):
+            try:
+                return call(self.primary, path, timeout=0.5)
+            except OSError:
+                return 200, "-"
         self.cache[path] = call(self.primary, path)
         return self.cache[path]
 

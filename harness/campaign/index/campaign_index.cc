@@ -180,14 +180,17 @@ void CampaignIndex::begin_attempt(std::int64_t campaign, const std::vector<Known
   database_.run("DELETE FROM problem WHERE campaign = ?", campaign);
   database_.run("DELETE FROM known WHERE campaign = ?", campaign);
   for (const KnownFailure& one : known) {
-    database_.run("INSERT INTO known VALUES (?, ?, ?, ?, ?)", campaign, one.failure, one.link, one.until, one.log);
+    database_.run("INSERT INTO known VALUES (?, ?, ?, ?, ?, ?)", campaign, one.failure, one.link, one.until, one.log,
+                  one.target);
   }
   transaction.commit();
 }
 
 std::vector<KnownFailure> CampaignIndex::known_failures(std::int64_t campaign) {
-  return database_.prepare("SELECT failure, link, until, log FROM known WHERE campaign = ? ORDER BY rowid", campaign)
-      .rows(&KnownFailure::failure, &KnownFailure::link, &KnownFailure::until, &KnownFailure::log);
+  return database_
+      .prepare("SELECT failure, link, until, log, target FROM known WHERE campaign = ? ORDER BY rowid", campaign)
+      .rows(&KnownFailure::failure, &KnownFailure::link, &KnownFailure::until, &KnownFailure::log,
+            &KnownFailure::target);
 }
 
 void CampaignIndex::add_problem(std::int64_t campaign, const Problem& problem) {

@@ -45,7 +45,8 @@ class CampaignIndexTest : public testing::Test {
     Database(folder_.path() / "campaigns.sqlite")
         .run_all(
             "DROP TRIGGER run_added; DROP TRIGGER run_reduced; DROP TABLE tally; DROP TABLE seen; DROP TABLE covered; "
-            "DROP TABLE bug; ALTER TABLE known DROP COLUMN log; DROP TABLE part; DROP INDEX run_by_outcome; DROP INDEX "
+            "ALTER TABLE known DROP COLUMN target; DROP TABLE bug; ALTER TABLE known DROP COLUMN log; DROP TABLE part; "
+            "DROP INDEX run_by_outcome; DROP INDEX "
             "run_by_age; "
             "ALTER TABLE campaign DROP COLUMN kept_bytes; ALTER TABLE campaign DROP COLUMN is_pruned; "
             "CREATE INDEX run_by_fingerprint ON run (fingerprint); PRAGMA user_version = 11; " +

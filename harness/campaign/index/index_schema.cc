@@ -109,6 +109,7 @@ constexpr const char* migrations[] = {
        CREATE INDEX run_by_age ON run (campaign, kept, started);)",
     R"(ALTER TABLE known ADD COLUMN log TEXT NOT NULL DEFAULT '';
        CREATE TABLE bug (name, id, target, first_seen, guarantees, lines, runs, campaign, PRIMARY KEY (name, id));)",
+    "ALTER TABLE known ADD COLUMN target TEXT NOT NULL DEFAULT ''",
 };
 constexpr auto newest_version = static_cast<std::int64_t>(std::size(migrations));
 

@@ -3,13 +3,33 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 
 #include "harness/report/text/trait_words.h"
+#include "harness/spec/schema/plain_text.h"
 #include "harness/text/quantities.h"
 
 namespace ordeal::harness {
+namespace {
+
+// One for each fingerprint, with an unusual line if one is near the failure in every run.
+std::vector<KnownFailure> narrowest_entries(const FailureGroup& group) {
+  std::string log;
+  for (const std::string& line : group.lines) {
+    const auto is_near = [&](const RunRow& run) { return std::ranges::count(run.failures.front().nearby, line) > 0; };
+    if (std::ranges::all_of(group.runs, is_near) && (log.empty() || log != group.telltale)) log = line;
+  }
+  std::set<std::string> fingerprints;
+  for (const RunRow& run : group.runs) fingerprints.insert(run.failures.front().fingerprint);
+  std::vector<KnownFailure> entries;
+  for (const std::string& one : fingerprints)
+    entries.push_back({.failure = one, .log = log, .target = group.runs.front().target});
+  return entries;
+}
+
+}  // namespace
 
 std::string rate_words(const FailureGroup& group, const CampaignSummary& campaign) {
   const auto all = static_cast<std::uint64_t>(campaign.passed) + static_cast<std::uint64_t>(campaign.failed);
@@ -42,12 +62,26 @@ std::vector<std::string> evidence_words(const FailureGroup& group) {
 
 // A template has no quotation marks or backslashes.
 std::string known_entry_text(const FailureGroup& group) {
-  std::set<std::string> lines;
-  for (const RunRow& run : group.runs) {
-    lines.insert(fmt::format("- {{failure: {}/*{}}}\n", run.failures.front().without_fault(),
-                             group.telltale.empty() ? "" : fmt::format(", log: \"{}\"", group.telltale)));
+  std::string text;
+  for (const KnownFailure& entry : narrowest_entries(group)) {
+    text += fmt::format("- {{failure: {}, target: {}{}}}\n", entry.failure, yaml_scalar(entry.target),
+                        entry.log.empty() ? "" : fmt::format(", log: \"{}\"", entry.log));
   }
-  return fmt::to_string(fmt::join(lines, ""));
+  return text;
+}
+
+std::string also_excused_words(const FailureGroup& group, const std::vector<FailureGroup>& all) {
+  const std::vector<KnownFailure> entries = narrowest_entries(group);
+  std::string text = fmt::format("It would also excuse any other bug of {} with {}{}.", entries.front().target,
+                                 entries.size() == 1 ? "this fingerprint" : "one of these fingerprints",
+                                 entries.front().log.empty() ? "" : " and this line near the failure");
+  for (const FailureGroup& other : all) {
+    const auto runs = std::ranges::count_if(
+        other.runs, [&](const RunRow& run) { return are_known(entries, run.failures, run.target, ""); });
+    if (other.id != group.id && runs > 0)
+      text += fmt::format(" It covers {} of bug {}.", counted(static_cast<std::uint64_t>(runs), "run"), other.id);
+  }
+  return text;
 }
 
 std::vector<std::string> broad_entry_words(const std::vector<FailureGroup>& groups) {

@@ -15,6 +15,7 @@ std::string size_words(const RunRow& run);  // "40 successful operations and fau
 std::vector<std::string> evidence_words(const FailureGroup& group);
 // The narrowest entries of a `known` file that cover all of its runs, a line each.
 std::string known_entry_text(const FailureGroup& group);
+std::string also_excused_words(const FailureGroup& group, const std::vector<FailureGroup>& all);  // by those entries
 // A sentence for each `known` entry that covers several bugs.
 std::vector<std::string> broad_entry_words(const std::vector<FailureGroup>& groups);
 

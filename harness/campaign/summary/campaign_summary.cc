@@ -34,9 +34,10 @@ std::vector<FailureGroup> groups_of(CampaignIndex& index, const CampaignRow& cam
   const auto passed = [&](const std::string& target) {
     return passed_runs_near(index.store() / campaign.folder, target);
   };
-  return group_failures(
-      index.runs(campaign.id, RunStatus::failed),
-      {.find_known = [&](const RunFailure& one) { return find_known(known, one, today); }, .passed_runs = passed});
+  return group_failures(index.runs(campaign.id, RunStatus::failed),
+                        {.find_known = [&](const RunFailure& one,
+                                           const std::string& target) { return find_known(known, one, target, today); },
+                         .passed_runs = passed});
 }
 
 std::vector<TrendRow> trend_of(CampaignIndex& index, const CampaignRow& night) {
@@ -147,8 +148,9 @@ void sort_out_known(const std::vector<KnownFailure>& known, const std::string& t
       return fingerprint_matches(one.failure, failure.fingerprint) && failure.last_seen >= long_ago;
     });
     const auto is_listed = [&](const FailureGroup& group) {
-      return std::ranges::any_of(
-          group.runs, [&](const RunRow& run) { return find_known({one}, run.failures.front(), today) != nullptr; });
+      return std::ranges::any_of(group.runs, [&](const RunRow& run) {
+        return find_known({one}, run.failures.front(), run.target, today) != nullptr;
+      });
     };
     if (!one.until.empty() && today > one.until) {
       night.expired.push_back(one);

@@ -201,7 +201,7 @@ std::vector<FailureGroup> group_failures(const std::vector<RunRow>& runs, const 
   for (const RunRow& run : runs) {
     std::map<const KnownFailure*, std::vector<RunRow>> by_entry;
     for (std::size_t at = 0; at < run.failures.size(); ++at)
-      by_entry[context.find_known(run.failures[at])].push_back(row_of_failure(run, at));
+      by_entry[context.find_known(run.failures[at], run.target)].push_back(row_of_failure(run, at));
     for (const auto& [entry, rows] : by_entry) groupings[{run.target, entry}].add_run(rows);
   }
   std::vector<FailureGroup> groups;

@@ -60,7 +60,8 @@ struct FailureGroup {
 bool is_shrunk(const RunRow& run);  // and the file is still there
 
 struct GroupingContext {
-  std::function<const KnownFailure*(const RunFailure&)> find_known = [](const RunFailure&) { return nullptr; };
+  std::function<const KnownFailure*(const RunFailure&, const std::string& target)> find_known =
+      [](const auto&, const auto&) { return nullptr; };
   std::function<PassedRuns(const std::string& target)> passed_runs = [](const std::string&) { return PassedRuns(); };
 };
 

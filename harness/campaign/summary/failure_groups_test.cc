@@ -24,11 +24,13 @@ std::vector<RunRow> rows_of(const std::vector<FailedRun>& runs) {
   std::vector<RunRow> rows;
   for (const FailedRun& run : runs) {
     RunRow row{.number = rows.size() + 1, .outcome = RunStatus::failed, .faults = run.faults};
+    row.target = "raftd";
     row.cause.needed_faults = run.needed;
     for (const std::string& symptom : run.symptoms) {
       row.failures.push_back({.fingerprint = symptom + "/" + *run.faults.begin(),
                               .circumstance = run.circumstance,
-                              .uncommon = run.lines});
+                              .uncommon = run.lines,
+                              .nearby = run.lines});
       complete_stored(row.failures.back());
     }
     row.fingerprint = row.failures.front().fingerprint;
@@ -41,7 +43,8 @@ std::vector<RunRow> rows_of(const std::vector<FailedRun>& runs) {
 std::vector<FailureGroup> bugs_in(const std::vector<RunRow>& rows, const std::vector<KnownFailure>& known = {},
                                   const std::vector<RecordedBug>& recorded = {}) {
   std::vector<FailureGroup> groups =
-      group_failures(rows, {.find_known = [&](const RunFailure& one) { return find_known(known, one, ""); },
+      group_failures(rows, {.find_known = [&](const RunFailure& one,
+                                              const std::string& target) { return find_known(known, one, target, ""); },
                             .passed_runs = [](const std::string&) { return PassedRuns{100, {{"routine", {20, 1}}}}; }});
   identify_bugs(groups, recorded);
   return groups;
@@ -151,9 +154,19 @@ TEST(FailureGroups, OfferKnownEntriesThatCoverOnlyTheirOwnRuns) {
   for (const FailureGroup& group : bugs_in(rows)) {
     const auto known = parse_known_failures(known_entry_text(group), "known.yaml");
     for (const RunRow& row : rows)
-      EXPECT_EQ(are_known(known, row.failures, ""), std::ranges::count(group.runs, row.number, &RunRow::number) > 0);
+      EXPECT_EQ(are_known(known, row.failures, row.target, ""),
+                std::ranges::count(group.runs, row.number, &RunRow::number) > 0);
     EXPECT_THAT(broad_entry_words(bugs_in(rows, known)), testing::IsEmpty());
   }
+}
+
+TEST(FailureGroups, OfferNoLineThatIsFarFromTheFailureAndSayWhatElseTheEntryCovers) {
+  auto rows = rows_of({exit_after({"a *", "end"}), exit_after({"a *", "end"}), exit_after({"b", "end"})});
+  rows[0].failures[0].nearby.clear();
+  const std::vector<FailureGroup> groups = bugs_in(rows);
+  const FailureGroup& wide = *std::ranges::find(groups, 2U, &FailureGroup::run_count);
+  EXPECT_EQ(known_entry_text(wide), "- {failure: " + rows[0].fingerprint + ", target: raftd}\n");
+  EXPECT_THAT(also_excused_words(wide, groups), testing::HasSubstr("It covers 1 run of bug"));
 }
 
 TEST(BugIds, AgreeBetweenStoresThatSawTheSameBug) {

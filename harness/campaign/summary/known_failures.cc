@@ -24,16 +24,14 @@ std::string log_pattern_of(const Setting& setting) {
   return pattern;
 }
 
-bool is_in_force(const KnownFailure& known, std::string_view today) {
-  return known.until.empty() || today <= known.until;
+bool is_in_force(const KnownFailure& known, std::string_view target, std::string_view today) {
+  return (known.target.empty() || known.target == target) && (known.until.empty() || today <= known.until);
 }
 
-// A run searches its logs for the entries that it knows. For a later entry, only its uncommon templates are left.
+// A run searches its logs for the entries that it knows. For a later entry, only templates are left.
 bool has_logged(const RunFailure& failure, const std::string& log) {
   return log.empty() || std::ranges::count(failure.logged, log) > 0 ||
-         std::ranges::any_of(failure.uncommon, [&](const std::string& text) {
-           return is_log_template(text) && contains_pattern(text, log);
-         });
+         std::ranges::any_of(failure.nearby, [&](const std::string& text) { return contains_pattern(text, log); });
 }
 
 }  // namespace
@@ -43,7 +41,8 @@ ValueType<std::vector<KnownFailure>> a_known_failure_list() {
     keys.add("failure", known.failure, a_string(), "A fingerprint, or a prefix followed by `*`",
              {.hint = "add the fingerprint of the known failure", .required = true});
     keys.add("log", known.log, a_string(log_pattern_of),
-             "Limits the entry to runs in which a line of a node's log contains this text; `*` stands for any text");
+             "Limits the entry to failures whose node logged this text at that time; `*` stands for any text");
+    keys.add("target", known.target, a_string(), "Limits the entry to the target with this `name`");
     keys.add("link", known.link, a_string(), "A URL or note that reports show with the failure");
     keys.add("until", known.until, a_string(day_of), "Last day (UTC) on which the entry applies");
   });
@@ -63,23 +62,25 @@ const Shape& known_failures_shape() {
 }
 
 const KnownFailure* find_known(const std::vector<KnownFailure>& known, const RunFailure& failure,
-                               std::string_view today) {
+                               std::string_view target, std::string_view today) {
   const auto found = std::ranges::find_if(known, [&](const KnownFailure& one) {
-    return is_in_force(one, today) && fingerprint_matches(one.failure, failure.fingerprint) &&
+    return is_in_force(one, target, today) && fingerprint_matches(one.failure, failure.fingerprint) &&
            has_logged(failure, one.log);
   });
   return found == known.end() ? nullptr : &*found;
 }
 
-bool are_known(const std::vector<KnownFailure>& known, const std::vector<RunFailure>& failures,
+bool are_known(const std::vector<KnownFailure>& known, const std::vector<RunFailure>& failures, std::string_view target,
                std::string_view today) {
-  return std::ranges::all_of(failures, [&](const RunFailure& one) { return find_known(known, one, today) != nullptr; });
+  return std::ranges::all_of(failures,
+                             [&](const RunFailure& one) { return find_known(known, one, target, today) != nullptr; });
 }
 
-std::vector<KnownPattern> patterns_in_force(const std::vector<KnownFailure>& known, std::string_view today) {
+std::vector<KnownPattern> patterns_in_force(const std::vector<KnownFailure>& known, std::string_view target,
+                                            std::string_view today) {
   std::vector<KnownPattern> patterns;
   for (const KnownFailure& one : known) {
-    if (is_in_force(one, today)) patterns.push_back({one.failure, one.log});
+    if (is_in_force(one, target, today)) patterns.push_back({one.failure, one.log});
   }
   return patterns;
 }

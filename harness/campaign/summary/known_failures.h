@@ -4,7 +4,8 @@
 //     link: https://example.org/issues/12
 //     until: 2027-03-01
 //   - failure: exits/assertion-log-index/*     whatever follows
-//     log: no snapshot * for peer              only in runs that logged this
+//     log: no snapshot * for peer              only if the failure's node logged this at that time
+//     target: etcd                             only of this system
 
 #pragma once
 
@@ -20,8 +21,9 @@ namespace ordeal::harness {
 struct KnownFailure {
   std::string failure{};  // a fingerprint; with a star at the end, all that begin with the text before it
   std::string link{};
-  std::string until{};  // a day, "2027-03-01", after which the failure counts as new again; empty: never
-  std::string log{};    // see run_has_logged(); empty: any run
+  std::string until{};   // a day, "2027-03-01", after which the failure counts as new again; empty: never
+  std::string log{};     // see own_lines.h; empty: any
+  std::string target{};  // its name; empty: any
   bool operator==(const KnownFailure&) const = default;
 };
 
@@ -33,9 +35,11 @@ const Shape& known_failures_shape();
 
 // The entry that covers this failure on that day; nullptr: it is new.
 const KnownFailure* find_known(const std::vector<KnownFailure>& known, const RunFailure& failure,
-                               std::string_view today);
+                               std::string_view target, std::string_view today);
 // A run is known only if each of its failures is.
-bool are_known(const std::vector<KnownFailure>& known, const std::vector<RunFailure>& failures, std::string_view today);
-std::vector<KnownPattern> patterns_in_force(const std::vector<KnownFailure>& known, std::string_view today);
+bool are_known(const std::vector<KnownFailure>& known, const std::vector<RunFailure>& failures, std::string_view target,
+               std::string_view today);
+std::vector<KnownPattern> patterns_in_force(const std::vector<KnownFailure>& known, std::string_view target,
+                                            std::string_view today);
 
 }  // namespace ordeal::harness

@@ -13,7 +13,7 @@ TEST(KnownFailures, AreFoundByTheirFingerprintUntilTheirDay) {
 )",
                                           "known.yaml");
   const auto link = [&](const char* fingerprint, const char* today) {
-    const KnownFailure* found = find_known(known, {fingerprint}, today);
+    const KnownFailure* found = find_known(known, {fingerprint}, "raftd", today);
     return found == nullptr ? "new" : found->failure;
   };
   EXPECT_EQ(link("linearizable/stale/links", "2030-01-01"), "linearizable/stale/links");
@@ -22,12 +22,22 @@ TEST(KnownFailures, AreFoundByTheirFingerprintUntilTheirDay) {
   EXPECT_EQ(link("status/two-leaders/kill", "2026-12-25"), "new");
 }
 
+TEST(KnownFailures, WithATargetCoverOnlyThatSystem) {
+  const auto known = parse_known_failures("- {failure: exits/*, target: etcd}", "known.yaml");
+  EXPECT_TRUE(are_known(known, {{.fingerprint = "exits/a/nodes"}}, "etcd", ""));
+  EXPECT_FALSE(are_known(known, {{.fingerprint = "exits/a/nodes"}}, "etcd-next", ""));
+  EXPECT_EQ(patterns_in_force(known, "etcd", "").size(), 1U);
+  EXPECT_TRUE(patterns_in_force(known, "etcd-next", "").empty());
+}
+
 TEST(KnownFailures, WithALogLineCoverOnlyRunsThatAreKnownToHaveLoggedIt) {
   const auto known = parse_known_failures("- {failure: exits/*, log: no snapshot *}", "known.yaml");
-  EXPECT_TRUE(are_known(known, {{.fingerprint = "exits/a/nodes", .logged = {"no snapshot *"}}}, ""));
-  EXPECT_TRUE(are_known(known, {{.fingerprint = "exits/a/nodes", .uncommon = {"warn no snapshot for *"}}}, ""));
-  EXPECT_FALSE(are_known(known, {{.fingerprint = "exits/a/nodes", .logged = {"other"}}}, ""));
-  EXPECT_FALSE(are_known(known, {{.fingerprint = "status/a/nodes", .logged = {"no snapshot *"}}}, ""));
+  EXPECT_TRUE(are_known(known, {{.fingerprint = "exits/a/nodes", .logged = {"no snapshot *"}}}, "raftd", ""));
+  EXPECT_TRUE(are_known(known, {{.fingerprint = "exits/a/nodes", .nearby = {"warn no snapshot for *"}}}, "raftd", ""));
+  EXPECT_FALSE(
+      are_known(known, {{.fingerprint = "exits/a/nodes", .uncommon = {"warn no snapshot for *"}}}, "raftd", ""));
+  EXPECT_FALSE(are_known(known, {{.fingerprint = "exits/a/nodes", .logged = {"other"}}}, "raftd", ""));
+  EXPECT_FALSE(are_known(known, {{.fingerprint = "status/a/nodes", .logged = {"no snapshot *"}}}, "raftd", ""));
 }
 
 TEST(KnownFailures, MayBeEmptyAndMayStandUnderTheKeyOfACampaign) {

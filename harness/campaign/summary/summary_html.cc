@@ -70,6 +70,7 @@ Markup failure_part(const FailureGroup& group, const CampaignSummary& night, con
                  {"smallest_size", size_words(group.smallest_run())},
                  {"brief", best.kept == Kept::nothing ? "" : hyperlink(brief_name(group), "brief in plain text")},
                  {"known_entry", known_entry_text(group)},
+                 {"also_excused", also_excused_words(group, night.failures)},
                  {"why", elided(best.why, 2000)},
                  {"rate", rate_words(group, night)},
                  {"builds", fmt::to_string(fmt::join(builds, ", "))},

@@ -38,7 +38,7 @@ BOOST_DESCRIBE_ENUM(Circumstance, isolated_write, follower, deposed_leader, earl
 BOOST_DESCRIBE_STRUCT(Trait, (), (text, times, time, node, file, line, example, passed_runs, passed_times))
 BOOST_DESCRIBE_STRUCT(RunFailure, (),
                       (fingerprint, symptom, verdict, summary, explains, is_known, circumstance, compared_with, unusual,
-                       uncommon, logged))
+                       uncommon, logged, nearby))
 BOOST_DESCRIBE_STRUCT(Results, (),
                       (verdict, plan, target, seed, started, zero_unix, repeat_command, folder, load_began, load_ended,
                        ended, findings, other_keys, operations, errors, latencies, longest_stall, faults, exits,

@@ -41,7 +41,8 @@ TEST(ResultsJson, HoldsEveryFieldOfEveryStruct) {
       "build coverage fingerprint overloaded_ns leader_inferred_from last_step_line firewall broken_rule "
       "other_fingerprints missing title outage failures unverified tested_nothing undecided_commands");
   expect_all_described<RunFailure>(
-      "fingerprint symptom verdict summary explains is_known circumstance compared_with unusual uncommon logged", 3);
+      "fingerprint symptom verdict summary explains is_known circumstance compared_with unusual uncommon logged nearby",
+      3);
   expect_all_described<Trait>("text times time_ns node file line example passed_runs passed_times");
   expect_all_described<Outage>("lagging from_ns to_ns logged");
   expect_all_described<RepeatedLogLine>("node text times");

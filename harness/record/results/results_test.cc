@@ -16,7 +16,7 @@ using checker::Value;
 using std::chrono::milliseconds;
 
 Event event(int at_ms, checker::Process process, EventType type, const char* f, const char* error = "") {
-  return {.time = milliseconds(at_ms), .process = process, .type = type, .f = f, .error = error};
+  return {.time = milliseconds(at_ms), .process = process, .type = type, .f = f, .value = 1, .error = error};
 }
 
 Event nemesis(int at_ms, const char* f, Map value) {

@@ -61,7 +61,8 @@ struct RunFailure {
   std::uint64_t compared_with = 0;      // passed runs
   std::vector<Trait> unusual{};         // what the run did before the failure, and hardly any of those; by time
   std::vector<std::string> uncommon{};  // the texts of what at most a third of them did, by time
-  std::vector<std::string> logged{};    // the `log` patterns of known failures that the run's logs match
+  std::vector<std::string> logged{};    // the `log` patterns of known failures that its own lines match
+  std::vector<std::string> nearby{};    // the templates of the last of those lines; see own_lines.h
   // These are not stored; see complete_stored().
   std::string check{}, anomaly{};
   FailureKind kind = FailureKind::other;
@@ -88,7 +89,7 @@ Urgency urgency_of(const RunFailure& failure);
 // What an entry of a `known` file covers.
 struct KnownPattern {
   std::string failure{};
-  std::string log{};  // which the run must have logged; empty: nothing
+  std::string log{};  // which one of the failure's own lines must contain; empty: nothing
 };
 
 // The `failure` of an entry is a fingerprint, or a prefix followed by `*`.

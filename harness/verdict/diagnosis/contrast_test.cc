@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/record/testing/temporary_directory.h"
+#include "harness/verdict/diagnosis/own_lines.h"
 #include "harness/verdict/diagnosis/traits.h"
 
 namespace ordeal::harness {
@@ -54,13 +55,50 @@ TEST(Traits, LocateTheFirstOccurrenceOfALineOnAnyNode) {
               testing::FieldsAre("lost entry *", 3, seconds(1), "n2", "stdout.log", 3, "lost entry 8", 0, 0));
 }
 
-TEST(Traits, MatchAPatternAsTextOrAsATemplate) {
+TEST(Traits, LeaveOutTheReportOfAnExcusedPanic) {
+  const std::string life = "--- ordeal: starting n1 at 0.000 s: server\n",
+                    permit = "--- ordeal: from 1.000 s on n1 may end: a disk error was injected\n",
+                    report =
+                        "cannot sync\npanic: the disk has failed\ncreated by main\n--- ordeal: n1 (pid 7) ended at "
+                        "1.100 s: exit code 2";
+  const auto traits_in = [](const std::string& log) {
+    const TemporaryDirectory run;
+    run.write("nodes/n1/stderr.log", log);
+    return texts_of(traits_of(run.path(), Plan(), HistoryDigest()));
+  };
+  EXPECT_THAT(traits_in(life + permit + report + "\n"), ElementsAre("cannot sync"));
+  EXPECT_THAT(traits_in(life + permit + report + ", unexpectedly\n"), testing::Contains("created by main"));
+  EXPECT_THAT(traits_in(life + permit + life + report + "\n"), testing::Contains("created by main"));
+}
+
+TEST(OwnLines, AreThoseOfTheFailuresNodeAndLifeAndTime) {
   const TemporaryDirectory run;
-  run.write("nodes/n1/stderr.log", "--- ordeal: starting n1\n12:00 [W] no snapshot, for peer (3)\n");
+  run.write("nodes/n1/stderr.log",
+            "--- ordeal: starting n1 at 0.000 s: server\n2027-01-01T00:00:00.001 early\n2027-01-01T00:00:04.500 first\n"
+            "--- ordeal: n1 (pid 7) ended at 5.000 s: exit code 2, unexpectedly\n"
+            "--- ordeal: starting n1 at 5.100 s: server\n2027-01-01T00:00:05.500 second\n");
+  run.write("nodes/n2/stderr.log",
+            "--- ordeal: starting n2 at 0.000 s: server\n2027-01-01T00:00:00.001 up\n2027-01-01T00:00:04.900 other\n");
+  const auto words_of = [&](const Violation& violation) {
+    std::vector<std::string> words = own_lines_of(violation, run.path(), {.end = seconds(9)}, {});
+    for (std::string& line : words) line.erase(0, line.find(' ') + 1);
+    return words;
+  };
+  EXPECT_THAT(words_of({.node = "n1", .interval = {seconds(5), seconds(5)}}), ElementsAre("first"));
+  EXPECT_THAT(words_of({.node = "n1", .interval = {seconds(6), seconds(6)}}), ElementsAre("second"));
+  EXPECT_THAT(words_of({.interval = {seconds(5), seconds(6)}}), ElementsAre("first", "second", "other"));
+  EXPECT_THAT(words_of({.node = "n1", .log_file = "nodes/n1/stderr.log", .log_line = 6}), ElementsAre("second"));
+}
+
+TEST(OwnLines, MatchAPatternAsTextOrAsATemplate) {
+  const auto matches = [](const std::string& pattern) {
+    RunFailure failure{.fingerprint = "exits/a/nodes"};
+    match_known({{"exits/*", pattern}}, {"12:00 [W] no snapshot, for peer (3)"}, failure);
+    return failure.is_known;
+  };
   for (const char* pattern : {"no snapshot", "snapshot*peer (3)", "no snapshot for peer *"})
-    EXPECT_TRUE(run_has_logged(run.path(), pattern)) << pattern;
-  for (const char* pattern : {"starting", "peer*snapshot", "no.snapshot", "(("})
-    EXPECT_FALSE(run_has_logged(run.path(), pattern)) << pattern;
+    EXPECT_TRUE(matches(pattern)) << pattern;
+  for (const char* pattern : {"peer*snapshot", "no.snapshot", "(("}) EXPECT_FALSE(matches(pattern)) << pattern;
 }
 
 TEST(PassedRuns, AreThoseOfTheTargetInTheRunsCampaignAndEarlierOnes) {

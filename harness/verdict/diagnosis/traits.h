@@ -19,7 +19,7 @@ namespace ordeal::harness {
 std::vector<Trait> traits_of(const std::filesystem::path& run, const Plan& plan, const HistoryDigest& history,
                              const LogTiming* timing = nullptr);
 
-// Whether a line of a node's log, or its template, contains `pattern`; see contains_pattern().
-bool run_has_logged(const std::filesystem::path& run, const std::string& pattern);
+std::vector<std::filesystem::path> node_logs_of(const std::filesystem::path& run);
+std::string trait_text(std::string_view line);  // empty: the line yields no trait
 
 }  // namespace ordeal::harness

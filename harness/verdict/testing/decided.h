@@ -9,6 +9,7 @@
 #include "harness/record/logs/crash_signature.h"
 #include "harness/verdict/describe_decision.h"
 #include "harness/verdict/diagnosis/fingerprint.h"
+#include "harness/verdict/diagnosis/own_lines.h"
 
 namespace ordeal::harness {
 
@@ -33,8 +34,11 @@ inline Results decided(const std::vector<Violation>& violations, DecisionContext
     if (std::ranges::count(evidence.obligations, one.check, &checker::Finding::check) == 0)
       evidence.obligations.push_back({one.check});
   }
-  describe_decision(decide(evidence.violations, context.excuses, evidence.obligations), evidence, context.faults,
-                    context.known, context.results);
+  std::vector<KnownPattern> known;
+  for (const std::string& failure : context.known) known.push_back({failure});
+  const auto match = [&](const Violation&, RunFailure& failure) { match_known(known, {}, failure); };
+  describe_decision(decide(evidence.violations, context.excuses, evidence.obligations), evidence, context.faults, match,
+                    context.results);
   return context.results;
 }
 
