@@ -47,7 +47,7 @@ std::filesystem::path new_folder(const std::filesystem::path& parent) {
 int check_target(const TargetsFlags& flags) {
   TargetCheck request;
   request.target = load_target(flags.target, config_directory());
-  request.nodes = flags.nodes > 0 ? flags.nodes : std::clamp(3, request.target.nodes.least, request.target.nodes.most);
+  request.nodes = flags.nodes > 0 ? flags.nodes : nearest_size(request.target, 3);
   if (const auto lack = Capabilities(request.target).lack_of(SizeNeed{request.nodes})) {
     throw ConfigError("--nodes: " + lack->reason);
   }

@@ -12,8 +12,10 @@
 
 #include "harness/cluster/sandbox/isolation.h"
 #include "harness/record/directory/test_files.h"
+#include "harness/record/events/run_events.h"
 #include "harness/record/logs/log_tail.h"
 #include "harness/run/cluster_session.h"
+#include "harness/run/executor/fault_driver.h"
 #include "harness/run/load/load.h"
 #include "harness/run/run_life.h"
 #include "harness/spec/schema/config_error.h"
@@ -62,7 +64,9 @@ class Measurement {
     const Duration began = now();
     if (!session_.start()) throw std::runtime_error("a node crashed during startup");
     startup_ = since(began);
-    has_started_ = true;
+    injector_ = session_.make_injector();
+    faults_.emplace(Environment{real_time(), session_.cluster(), *injector_, session_.control(), session_.observer(),
+                                session_.recorder()});
     result.rate = measure_rate();
     result.startup = startup_;  // only now, since a cluster that never serves has not started
     warn_about_empty_data();
@@ -75,8 +79,12 @@ class Measurement {
 
   // False: the cluster never came up, which every run will report.
   bool stop() {
-    if (has_started_) session_.stop();
-    return has_started_;
+    if (!faults_) return false;
+    end_load();
+    faults_->heal_all([](const nemesis::Fault& fault) { return std::holds_alternative<nemesis::Pause>(fault); });
+    faults_.reset();
+    session_.stop();
+    return true;
   }
 
   // The faults so far, under load. In a replay any node may be the leader, so each fault outlasts a failover.
@@ -114,26 +122,38 @@ class Measurement {
   Duration since(Duration began) { return std::chrono::ceil<std::chrono::milliseconds>(now() - began); }
   Duration lap() { return since(std::exchange(last_step_, now())); }
 
-  void inject(nemesis::Injector& injector, const nemesis::Fault& fault, const nemesis::Node& node) {
+  FaultId inject(const nemesis::Fault& fault, const nemesis::Node& node) {
     steps_.push_back({script::Await{script::Elapsed{lap()}}});
-    steps_.push_back({script::Inject{.fault = fault, .nodes = {node}}});
-    injector.inject(steps_.size(), fault, {.nodes = {node}});
+    const script::Inject step{.fault = fault, .nodes = {node}};
+    steps_.push_back({step});
+    return faults_->inject(step, {.nodes = {{node, node}}}).id;
   }
-  void heal(nemesis::Injector& injector) {
+  void heal(FaultId fault) {
     std::get<script::Inject>(steps_.back().action).duration = lap();
-    injector.heal(steps_.size());
+    faults_->heal(fault);
   }
+
+  // From here on, a correct cluster may not serve the writers, so the availability check ends.
+  void end_load() {
+    if (std::exchange(is_under_load_, false)) session_.recorder().record(stage_event(stage::load_ended));
+  }
+
+  // Long enough for the availability check to prove an outage.
+  Duration longest_wait() { return std::max(session_.target().elects_within, plan_.availability_within + 3s); }
 
   void sleep() {
     session_.rethrow_failures();
     if (session_.interrupted()) throw std::runtime_error("interrupted");
     if (session_.lost_a_node()) throw std::runtime_error("a node exited unexpectedly");
+    // The availability check takes a long silence for a suspended harness.
+    if (now() / 500ms != std::exchange(last_sleep_, now()) / 500ms)
+      session_.recorder().record(stage_event(stage::waiting));
     std::this_thread::sleep_for(5ms);
   }
 
   // Returns how long it took until so many writes had succeeded.
   Duration await_write(const Writers& writers, const std::string& when, std::uint64_t count = 1) {
-    const Duration began = now(), limit = session_.target().elects_within + 20ms * (count - 1);
+    const Duration began = now(), limit = longest_wait() + 20ms * (count - 1);
     for (; writers.load.counts().written < count; sleep()) {
       if (since(began) > limit)
         throw std::runtime_error(fmt::format("no write succeeded within {} {}", duration_text(limit), when));
@@ -144,6 +164,8 @@ class Measurement {
   double measure_rate() {
     // A request that arrives before the first election may hang, and must not occupy one of the measured clients.
     await_write({*this, session_.endpoints(), plan_.nodes, 3s}, "of the start");
+    session_.recorder().record(stage_event(stage::load_began));
+    is_under_load_ = true;
     const Writers writers(*this, session_.endpoints(), calibration_clients, 5s);
     const Duration began = now();
     while (since(began) < (writers.load.counts().written < 100 ? 4s : 1s)) sleep();
@@ -162,29 +184,30 @@ class Measurement {
   // Writes would not show this failover, because other groups keep accepting them.
   Duration pause_leader() {
     const auto await_leader = [this](const nemesis::Nodes& except) {
-      for (const Duration began = now(); since(began) < session_.target().elects_within; sleep()) {
+      for (const Duration began = now(); since(began) < longest_wait(); sleep()) {
         if (const auto leader = session_.observer().find_leader(except, /*newly_elected=*/false)) return *leader;
       }
       throw std::runtime_error("the group under test elected no leader");
     };
-    const std::unique_ptr<nemesis::Injector> injector = session_.make_injector();
     const nemesis::Node leader = await_leader({});
-    inject(*injector, nemesis::Pause{}, leader);
+    const Writers writers(*this, session_.endpoints(), plan_.nodes, 2s);  // so that an outage is recorded
+    const FaultId pause = inject(nemesis::Pause{}, leader);
     const Duration began = now();
     await_leader({leader});
-    heal(*injector);
+    heal(pause);
     return since(began);
   }
 
   Duration pause_each_node(Duration timeout) {
-    const std::unique_ptr<nemesis::Injector> injector = session_.make_injector();
     Duration longest{0};
     for (const Endpoint& paused : session_.endpoints()) {
       std::vector<Endpoint> others = session_.endpoints();
       std::erase(others, paused);
-      inject(*injector, nemesis::Pause{}, paused.node);
+      const FaultId pause = inject(nemesis::Pause{}, paused.node);
+      // Writes that are merely slower than `timeout` are no outage.
+      const Writers patient(*this, others, plan_.nodes - 1, std::max<Duration>(timeout, 2s));
       longest = std::max(longest, await_write({*this, others, plan_.nodes - 1, timeout}, "of pausing " + paused.node));
-      heal(*injector);
+      heal(pause);
       if (longest > std::max<Duration>(3s, 2 * timeout)) break;  // that was the leader
       await_write({*this, session_.endpoints(), plan_.nodes, timeout}, "of resuming " + paused.node);
     }
@@ -198,8 +221,10 @@ class Measurement {
     const std::uint64_t bytes = max_value_bytes(session_.target());
     const auto writes = static_cast<std::uint64_t>(installs ? std::clamp(10 * rate, 1024.0, 16'384.0) : 512);
     Volume volume = measure({writes});
-    if (volume.writes == 0 && bytes > 0)
+    if (volume.writes == 0 && bytes > 0) {
+      end_load();
       volume = measure({std::min(writes, session_.target().limits.state_bytes / bytes * 2 / 3), bytes});
+    }
     if (volume.writes == 0)
       os::log_warning("{} writes, small or large, caused no {}; make it more frequent with the knob `snapshots: often`",
                       writes, activity);
@@ -238,17 +263,17 @@ class Measurement {
   }
 
   bool needs_snapshot_after(Volume volume) {
-    const std::unique_ptr<nemesis::Injector> injector = session_.make_injector();
     const std::vector<nemesis::Node> members = session_.cluster().members();
     const nemesis::Node absent = session_.observer().find_leader({}, /*newly_elected=*/false) == members.back()
                                      ? members.front()
                                      : members.back();
     std::vector<Endpoint> others = session_.endpoints();
     std::erase_if(others, [&](const Endpoint& one) { return one.node == absent; });
-    inject(*injector, nemesis::Kill{}, absent);
+    const FaultId kill = inject(nemesis::Kill{}, absent);
     await_write({*this, others, volume.value_bytes > 0 ? 4 : 32, 3s, volume.value_bytes}, "of killing " + absent,
                 volume.writes);
-    heal(*injector);
+    end_load();
+    heal(kill);
     session_.cluster().why_not_ready(absent,
                                      std::chrono::ceil<std::chrono::milliseconds>(session_.target().ready_within));
     if (has_duty(session_.target(), absent, &Role::serves))
@@ -277,8 +302,10 @@ class Measurement {
   ClusterSession session_;
   checker::Process first_process_ = 0;
   std::vector<script::Step> steps_;  // that repeat the measurement
-  Duration startup_{0}, last_step_{0};
-  bool has_started_ = false;
+  Duration startup_{0}, last_step_{0}, last_sleep_{0};
+  std::unique_ptr<nemesis::Injector> injector_;
+  std::optional<FaultDriver> faults_;  // while the cluster runs
+  bool is_under_load_ = false;
 };
 
 }  // namespace
@@ -291,10 +318,11 @@ Calibration measure_target(const TargetFile& file, const std::filesystem::path& 
   plan.name = "calibration";
   plan.seed = 0;
   plan.hosts = hosts;
-  plan.nodes = std::clamp(3, file.target.nodes.least, file.target.nodes.most);
+  plan.nodes = nearest_size(file.target, 3);
   if (!hosts.empty()) plan.nodes = std::min(plan.nodes, static_cast<int>(hosts.size()));
   plan.workload = calibration_workload(file.target);
-  plan.checks = {"log-alarms", "status"};  // all writers send the same values
+  plan.checks = {"availability", "log-alarms", "status"};  // all writers send the same values
+  plan.availability_within = file.target.elects_within;
   plan.clients = calibration_clients;
   plan.duration = 5s;  // for a replay without faults
   if (!file.target.activities.empty() && can_snapshot_often(file.target)) plan.knobs["snapshots"] = "often";

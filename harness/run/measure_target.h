@@ -1,4 +1,5 @@
-// Measures how fast a build is, on a cluster of its own. Its results show crashes and what the nodes report. Call
+// Measures how fast a build is, on a cluster of its own. Its results show crashes, what the nodes report, and
+// outages beyond the `elects-within` that the file has without a measurement. Call
 // it while the process has a single thread, since it forks the sandbox.
 //
 // Clients write as fast as they can, which gives the rate. Then each node is paused in turn until a write succeeds at

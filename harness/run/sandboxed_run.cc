@@ -124,6 +124,9 @@ class SandboxedRun {
     // A directed test continues to the step that fails, which explains more than the history does.
     if (script_.is_search()) online_.emplace(recorder, online_options(plan_, target_));
     recorder.record(to_event(intent_of_test(test_)));
+    const bool begins_with_fault =
+        !script_.steps.empty() && std::holds_alternative<script::Inject>(script_.steps.front().action);
+    const bool has_served = !begins_with_fault || load_->await_first_write();
     recorder.record(stage_event(stage::load_began));
     load_->start();
     Executor& executor =
@@ -132,7 +135,7 @@ class SandboxedRun {
                           [this] { return capture_->traffic(); });
     enter("load");
     runs_steps_ = true;
-    const bool steps_hold = executor.run(script::Duration(test_.policy.time_limit_ns));
+    const bool steps_hold = !has_served || executor.run(script::Duration(test_.policy.time_limit_ns));
     runs_steps_ = false;
     load_->end_steps();
     enter("healing");
@@ -198,9 +201,9 @@ class SandboxedRun {
       print_results(judged, as_typed(folder_.report()), output_ == RunOptions::Output::json);
     };
     const auto save = [this](const CheckedRun& judged) {
-      save_exchanges(folder_.path(), judged.results, session_.recorder().exchanges());
-      if (judged.results.verdict >= checker::Verdict::unavailable)
-        session_.save_observations(folder_, judged.results, judged.history);
+      if (judged.results.verdict != checker::Verdict::valid)
+        save_exchanges(folder_.path(), judged.results, session_.recorder().exchanges());
+      session_.save_observations(folder_, judged.results, judged.history);
     };
     return check_and_report(input, {.compact = test_.policy.compact, .save_evidence = save, .tell = print_verdict});
   }

@@ -9,6 +9,7 @@
 #include "harness/run/measure_target.h"
 #include "harness/run/process/interruption.h"
 #include "harness/spec/target/limits_section.h"
+#include "harness/text/quantities.h"
 #include "harness/text/sha256.h"
 #include "os/log.h"
 
@@ -33,9 +34,12 @@ Calibration Calibrator::find_or_measure(const TargetFile& file, const fs::path& 
   if (known_.contains(setting)) return known_.at(setting);
   const std::string key = sha256_of_text(setting + build_of(file.target, binary).sha256).substr(0, 16);
   const fs::path stored = cache / (key + ".yaml");
+  const std::string failover_limit = duration_text(file.target.elects_within);
   if (!fs::exists(stored)) {
     if (!may_measure || interrupted()) return {};
-    os::log_info("calibrating {}: measuring how fast it starts, writes and recovers", file.target.name);
+    os::log_info(
+        "calibrating {}: measuring how fast it starts, writes and recovers; a failover may take {} (`elects-within`)",
+        file.target.name, failover_limit);
     const fs::path directory = fs::absolute(options_.scratch.empty() ? cache : options_.scratch) /
                                fmt::format("{}-{}-{}", key, time_stamp(), ::getpid());
     const Calibration measured = measure_target(file, binary, hosts, directory);
@@ -51,6 +55,8 @@ Calibration Calibrator::find_or_measure(const TargetFile& file, const fs::path& 
   }
   const Calibration calibration = parse_calibration(read_file(stored), stored.string());
   os::log_info("calibration: {}; delete {} to measure again", to_yaml(calibration), as_typed(stored));
+  os::log_info("bounds: {} for a plain failover, and {} for any outage in a generated test; `elects-within` sets both",
+               failover_limit, duration_text(with_calibration(file, calibration).target.elects_within));
   return known_[setting] = calibration;
 }
 

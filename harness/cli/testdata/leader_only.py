@@ -4,7 +4,7 @@
 leader_only.py NODE IP DATA SHARED_FOLDER FOLLOWER   (FOLLOWER: redirects, hints or refuses)
 
 What is stored lies in files that all nodes share. Who holds a lock there leads, in the next term; when it is killed
-another one gets the lock. A node keeps its term in DATA, where the leader also writes a journal; when that fails it
+or paused, another one takes over. A node keeps its term in DATA, where the leader also writes a journal; when that fails it
 stops itself, and says so.
 
 GET /KEY, PUT /KEY        the value as plain text; followers send clients to the leader, or only say no
@@ -20,6 +20,7 @@ import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from typing import TextIO
 
 NODE, IP, FOLLOWER = sys.argv[1], sys.argv[2], sys.argv[5]
 DATA, SHARED = Path(sys.argv[3]), Path(sys.argv[4])
@@ -45,21 +46,34 @@ def members() -> list[str]:
     return MEMBERS.read_text(encoding="ascii").split() if MEMBERS.exists() else []
 
 
+def try_lock(term: int) -> TextIO | None:
+    lock = open(SHARED / f"lock-{term}", "w", encoding="ascii")
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return None
+    return lock
+
+
 def follow_and_lead() -> None:
-    """Learns the leader's term now and then, and leads when the lock is free."""
-    with open(SHARED / "lock", "w", encoding="ascii") as lock:
-        while True:
-            time.sleep(0.3)
-            put(TERM, str(max(number_in(TERM), number_in(LEADER))))
-            try:
-                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                continue
-            term = number_in(LEADER) + 1
-            put(TERM, str(term))
-            put(LEADER, f"{term} {IP}")
+    """Learns the leader's term now and then, and leads when the leader is dead or has been silent for 3 s."""
+    while True:
+        time.sleep(0.3)
+        term = number_in(LEADER)
+        put(TERM, str(max(number_in(TERM), term)))
+        if not try_lock(term) and time.time() - (SHARED / "beat").stat().st_mtime < 3:
+            continue
+        lock = try_lock(term + 1)
+        if lock and number_in(LEADER) == term:
+            (SHARED / "beat").touch()
+            put(TERM, str(term + 1))
+            put(LEADER, f"{term + 1} {IP}")
             leads.set()
-            threading.Event().wait()
+            while number_in(LEADER) == term + 1:
+                (SHARED / "beat").touch()
+                time.sleep(0.1)
+            leads.clear()
+        del lock
 
 
 def journal(entry: str) -> None:
@@ -131,6 +145,7 @@ class Register(BaseHTTPRequestHandler):
 
 
 SHARED.mkdir(exist_ok=True)
+(SHARED / "beat").touch()
 if not MEMBERS.exists():
     put(MEMBERS, "n1 n2 n3")
 threading.Thread(target=follow_and_lead, daemon=True).start()

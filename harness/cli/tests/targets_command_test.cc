@@ -137,8 +137,8 @@ TEST_F(TargetsCheck, RespectsTheDeclaredSizeStorageAndWorkloads) {
   const std::string target = raftd_but("nodes: 4\nstorage: memory\nunsupported: {workloads: [set]}\nmembers: ~\n");
   const EndedProgram ended = ordeal({"targets", "check", target});
   EXPECT_EQ(ended.exit_code, 0) << ended.output;
-  EXPECT_TRUE(has_parts(ended.output, {"4 nodes ready", "-      set", "-      kill", "-      power-failure",
-                                       "Faults that the target file excludes: kill"}))
+  EXPECT_TRUE(has_parts(ended.output, {"4 nodes ready", "-      set", "ok     kill", "-      power-failure",
+                                       "kill (without a restart)", "Faults that the target file excludes: stop"}))
       << ended.output;
   EXPECT_EQ(check(target, "3").exit_code, 254);
 }

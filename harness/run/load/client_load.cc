@@ -1,5 +1,7 @@
 // ordeal's own clients as the load of a run.
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <random>
 
@@ -7,6 +9,7 @@
 #include "harness/run/load/run_load.h"
 #include "harness/run/process/interruption.h"
 #include "harness/spec/target/pace.h"
+#include "harness/text/quantities.h"
 
 namespace ordeal::harness {
 namespace {
@@ -24,8 +27,26 @@ class ClientLoad final : public RunLoad {
     while (scheduler_.now() < deadline && !session_.cluster().leader() && !interrupted()) scheduler_.sleep(20ms);
   }
 
+  bool await_first_write() override {
+    start();
+    const auto bound = std::max(session_.target().ready_within, plan_.availability_within);
+    const Scheduler::Time deadline = scheduler_.now() + bound;
+    const auto served = [this] {
+      return workloads::writes(plan_.workload) ? load_->counts().written : load_->counts().ok;
+    };
+    while (load_ != nullptr && served() == 0 && !load_->failure() && !session_.lost_a_node() && !interrupted()) {
+      session_.rethrow_failures();
+      if (scheduler_.now() > deadline) {
+        session_.say(fmt::format("injecting no fault, because no write succeeded within {}", duration_text(bound)));
+        return false;
+      }
+      scheduler_.sleep(1ms);
+    }
+    return true;
+  }
+
   void start() override {
-    if (load_ != nullptr) load_->start();
+    if (load_ != nullptr && !std::exchange(load_has_started_, true)) load_->start();
   }
 
   void end_steps() override {
@@ -134,7 +155,7 @@ class ClientLoad final : public RunLoad {
   Scheduler::Time next_silence_check_;
   std::optional<std::uint64_t> completed_;        // operations of the load, at the last such check
   std::optional<bool> load_wrote_after_healing_;  // nullopt: there is no load that writes
-  bool load_has_ended_ = false;
+  bool load_has_started_ = false, load_has_ended_ = false;
 };
 
 }  // namespace

@@ -29,6 +29,8 @@ class RunLoad {
   virtual ~RunLoad() = default;
 
   virtual void prepare() = 0;
+  // Before a script that begins with faults. False: the cluster has served nothing, so they would prove nothing.
+  virtual bool await_first_write() { return true; }
   virtual void start() {}
   virtual void end_steps() {}
   virtual void end(bool /*steps_hold*/) {}

@@ -53,12 +53,19 @@ std::vector<FaultTest> fault_tests(const Target& target, int nodes, NodeChoice v
        .fault = nemesis::Membership{.kind = nemesis::MembershipKind::replace, .least_voters = nodes - 1},
        .without_effect = "no member was replaced; check `members.add`, `members.remove` and `members.join`",
        .retry_for = 10s},
+      {.name = "partition",
+       .kind = {.what = nemesis::PartitionSpec()},
+       .fault = nemesis::Partition{.isolate = nemesis::Selector{.target = victim}},
+       .write_meanwhile = true},
       {.name = "kill",
-       .kind = {.what = nemesis::KillSpec()},
-       .fault = nemesis::Kill{{.target = victim}},
+       .kind = {.what = nemesis::KillSpec{.restart = !target.is_volatile}},
+       .fault = nemesis::Kill{.selector = {.target = victim}, .restart = !target.is_volatile},
        .without_effect = "no node was killed",
-       .recovery_hint = "a restart repeats only `command` and the setup steps with `when: each-start`. If the server "
-                        "keeps nothing on disk, declare `storage: memory`",
+       .recovery_hint =
+           target.is_volatile
+               ? ""
+               : "a restart repeats only `command` and the setup steps with `when: each-start`. If the server "
+                 "keeps nothing on disk, declare `storage: memory`",
        .write_meanwhile = true}};
   for (const std::string& program : names_of_programs(target)) {
     tests.push_back({.name = "kill",
@@ -86,6 +93,7 @@ std::vector<FaultTest> fault_tests(const Target& target, int nodes, NodeChoice v
 struct RecoveryFailure {
   std::string text;
   std::vector<TracedRequest> requests{};
+  std::string hint{};  // empty: that of the test
 };
 
 // Injects all faults with one driver, as a run does.
@@ -139,7 +147,7 @@ class FaultTester {
       is_broken_ = true;
       requests.insert(requests.end(), last.failure->requests.begin(), last.failure->requests.end());
       return {TestStatus::failed, test.name, fmt::format("{} (fault: {})", last.failure->text, note), requests,
-              test.recovery_hint};
+              last.failure->hint.empty() ? test.recovery_hint : last.failure->hint};
     }
     if (test.name == nemesis::ClockChange::name) {
       observations_.clocks_have_effect = last.evidence.effect;
@@ -166,8 +174,16 @@ class FaultTester {
     await_leader();
     const FaultState injected = driver_.inject({.fault = test.fault});
     if (injected.phase == FaultState::Phase::skipped) return {injected.evidence};
-    if (test.write_meanwhile) client_.await_service();
+    const std::optional<TracedOutcome> write =
+        test.write_meanwhile ? std::optional(client_.await_service()) : std::nullopt;
     Injection result{driver_.heal(injected.id)};
+    for (const nemesis::Node& node : is_final_kill(test.fault) ? injected.aim.nodes : nemesis::Nodes())
+      control_.retire(node);
+    if (write && !write->ok() && check_.target.roles.empty())  // another role may need that node
+      result.failure =
+          RecoveryFailure{fmt::format("no write succeeded within {} while the fault affected one node (last error: {})",
+                                      duration_text(client_.service_timeout()), write->error),
+                          write->requests, "if a failover may take longer by design, declare `elects-within`"};
     if (const auto unhealed = driver_.heal_all()) result.failure = RecoveryFailure{*unhealed};
     // A run does not probe `ready` after a restart, so the nodes must serve without a side effect of that probe.
     if (!result.failure) result.failure = await_every_node();

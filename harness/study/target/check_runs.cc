@@ -153,15 +153,33 @@ TargetTestResult check_test_commands(const TargetCheck& check) {
   return result;
 }
 
-// No failure, because a correct text is missing too if the server needs more writes than a check can afford.
-void check_activities(const TargetCheck& check, const ReportTest& report) {
+void check_calibration(const TargetCheck& check, const ReportTest& report) {
   const auto& activities = check.target.activities;
-  const std::filesystem::path directory = check.folder / "activities";
-  if (std::ranges::any_of(sized_activities, [&](const char* name) { return activities.contains(name); }))
-    measure_target(load_target_file(check.file, config_directory()), check.binary, {}, directory);
+  const RunDirectory run(check.folder / "calibration");
+  const std::filesystem::path& directory = run.path();
+  Calibration measured;
+  if (check.nodes > 2 ||
+      std::ranges::any_of(sized_activities, [&](const char* name) { return activities.contains(name); }))
+    measured = measure_target(load_target_file(check.file, config_directory()), check.binary, {}, directory);
   std::error_code ignored;
   for (const std::filesystem::path& node : std::filesystem::directory_iterator(directory / "nodes", ignored))
     std::filesystem::remove_all(node / "data", ignored);  // it may have grown to gigabytes
+  if (const Results results = exists(run.results()) ? results_in(run) : Results(); !results.failures.empty()) {
+    const bool is_outage = first_failure(results).kind == FailureKind::outage;
+    report({TestStatus::failed,
+            is_outage ? "failover" : "calibration",
+            first_failure(results).summary,
+            {},
+            fmt::format("see {}{}", as_typed(run.report()),
+                        is_outage ? ". If a failover may take longer by design, declare `elects-within`" : "")});
+  } else if (measured.failover.count() > 0) {
+    report({TestStatus::passed, "failover",
+            fmt::format("{} after a pause of the leader; the limit is {} (`elects-within`)",
+                        duration_text(measured.failover), duration_text(check.target.elects_within))});
+  } else if (check.nodes > 2) {
+    report({TestStatus::skipped, "failover", "it could not be measured; see the logs in " + as_typed(directory)});
+  }
+  // No failure, because a correct text is missing too if the server needs more writes than a check can afford.
   for (const auto& [name, texts] : activities) {
     const std::string quoted = fmt::format("\"{}\"", fmt::join(texts, "\" or \""));
     if (count_in_logs(check.folder, texts) + count_in_logs(directory, texts) > 0) {

@@ -11,8 +11,9 @@
 namespace ordeal::harness {
 
 TargetTestResult check_test_commands(const TargetCheck& check);  // only for a target with `test`
-// Tries to cause the target's activities as a calibration does, and looks for their texts in all logs of the check.
-void check_activities(const TargetCheck& check, const ReportTest& report);
+// Runs a calibration, which tests the failover and causes the target's activities. Looks for their texts in all logs of
+// the check.
+void check_calibration(const TargetCheck& check, const ReportTest& report);
 // Runs a short scenario for each backup, recovery, move, upgrade, step-down and lease that the target declares.
 void check_declared_operations(const TargetCheck& check, const ReportTest& report);
 // Compares two simulations, and returns a sentence for the user.

@@ -63,6 +63,8 @@ void check_shutdown(const Target& target, NodeProcesses& cluster, const ReportTe
 void print_fault_support(const Target& target, const MachineGaps& unavailable, const FaultObservations& seen) {
   std::vector<std::string> supported, excluded, need_keys, need_machine, ineffective;
   const auto classify = [&](const std::string& name, const nemesis::FaultSpec& fault) {
+    if (name == nemesis::Kill::name && target.is_volatile && target.roles.empty())
+      return supported.push_back(name + " (without a restart)");
     if (const std::optional<Lack> lack = Capabilities(target, {unavailable}).lack_of(fault)) {
       if (lack->kind == Lack::Kind::unsupported)
         return need_keys.push_back(fmt::format("{} (needs {})", name, lack->key));
@@ -189,10 +191,10 @@ int check_target(const TargetCheck& check) {
   // A system that is slow in real time is slow in the simulator too.
   const auto timeout =
       std::max(std::chrono::seconds(30), 4 * std::chrono::ceil<std::chrono::seconds>(steady_clock::now() - began));
-  if (check.faults && sends_requests(check.target)) check_activities(check, print);
   bool has_failed = false;
-  if (check.faults)
-    check_declared_operations(check, [&](const TargetTestResult& result) { has_failed |= print(result); });
+  const ReportTest report = [&](const TargetTestResult& result) { has_failed |= print(result); };
+  if (check.faults && sends_requests(check.target)) check_calibration(check, report);
+  if (check.faults) check_declared_operations(check, report);
   if (has_failed) {
     fmt::print("\nSome tests failed. Fix the target file or the server; see the FAIL lines above.\n");
     return static_cast<int>(ExitCode::harness_failure);

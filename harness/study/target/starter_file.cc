@@ -137,6 +137,10 @@ Placeholders starter_placeholders(const StarterOptions& options) {
   // Without a limit, most tests would start three nodes.
   all["size-limit"] = options.nodes == "1" || options.nodes == "2" ? options.nodes : "";
   all["partition"] = options.nodes == "1" ? "" : "partition";
+  const bool can_fail_over = all["size-limit"].empty();
+  all["long-partition"] = can_fail_over ? "partition" : "";
+  all["long-kill"] = can_fail_over ? all["kill"] : "";
+  all["long-pause"] = can_fail_over ? "pause" : "";
   all.merge(command_placeholders(options, port));
   all.merge(request_placeholders(options, *defaults));
   return all;
