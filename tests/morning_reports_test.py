@@ -165,7 +165,7 @@ class Reports(Project):
         self.expect(0, "report", "store/latest", "--bundle", "--to=bug.tar.gz",
                     says="does not contain kvd.* next .* replay bug.tar.gz --binary kvd$")
         shell.unlink()
-        self.expect(254, "replay", "bug.tar.gz", says="pass its path with --binary$")
+        self.expect(254, "replay", "bug.tar.gz", "--trust", says="pass its path with --binary$")
 
     def test_replays_that_cannot_start_lead_to_the_check_of_the_target(self):
         self.simulate(0, self.scenario(write(1)))

@@ -150,7 +150,7 @@ class Commands(Raftd):
         self.assertRegex((self.root / "small.yaml").read_text(), r"(?s)^(?!.*pause).*kill")
         self.expect(0, "report", run, "--bundle", "--to=bug.tar.gz")
         shutil.rmtree(self.root / "tests")
-        self.expect(1, "replay", "bug.tar.gz")
+        self.expect(1, "replay", "bug.tar.gz", "--trust")
 
 
 class Templates(Raftd):

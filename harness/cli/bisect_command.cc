@@ -17,6 +17,7 @@
 #include "harness/run/process/program.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/study/bisect/bisect_run.h"
+#include "harness/study/bundle/bundle_commands.h"
 #include "harness/text/quantities.h"
 #include "harness/text/terminal_text.h"
 #include "os/log.h"
@@ -65,6 +66,7 @@ int print_bisection(const Bisection& result) {
 int bisect(const BisectFlags& flags) {
   must_exist(flags.run);
   const RunDirectory folder(flags.run);
+  require_consent(folder);
   RecordedRun run = flags.recorded ? read_recorded_run(folder) : read_reproducer(folder);
   if (!run.has_failed())
     throw ConfigError(fmt::format("{}: nothing to bisect: this run did not fail or has no verdict yet", flags.run));
@@ -119,6 +121,7 @@ Action declare_bisect(CLI::App& app) {
   app.add_flag("--recorded", flags->recorded, "Replay the recorded run even if it has been shrunk");
   app.add_flag("--retarget", flags->retarget, "Choose fault targets again instead of using the recorded nodes");
   add_jobs(app, options.batch.jobs);
+  add_trust(app);
   add_store(app, flags->store, "the build logs and failed replays");
   group_flags(app, "Replays", {"--confidence", "--max-replays", "--recorded", "--retarget", "--jobs"});
   app.footer(

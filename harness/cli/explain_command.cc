@@ -12,6 +12,7 @@
 #include "harness/cluster/probes/probe_cache.h"
 #include "harness/record/results/exit_code.h"
 #include "harness/run/process/outlive_readers.h"
+#include "harness/study/bundle/bundle_commands.h"
 #include "harness/study/explain/explain_run.h"
 #include "harness/study/next_step.h"
 #include "harness/text/terminal_text.h"
@@ -34,6 +35,7 @@ int explain_failure(const ExplainFlags& flags) {
   must_exist(flags.run);
   if (!flags.binary.empty()) must_exist(flags.binary);
   const RunDirectory folder(flags.run);
+  require_consent(folder);
   remember_interruptions();
   outlive_readers();
   const ProbeCache probe_cache;
@@ -72,6 +74,7 @@ Action declare_explain(CLI::App& app) {
       ->check(CLI::Range(4, 1000))
       ->capture_default_str();
   add_jobs(app, flags->jobs);
+  add_trust(app);
   app.add_option("--binary", flags->binary, "Where the recorded binary is now, if it has moved")->type_name("FILE");
   app.add_flag("--real-time", flags->real_time,
                "For a deterministic run, do the experiments in real time instead of measuring the causality curve");

@@ -26,6 +26,7 @@ Action declare_replay(CLI::App& app) {
   add_pcap(app);
   app.add_flag("--recorded", flags->recorded, "Replay the recorded run of a bundle instead of its shrunk test");
   app.add_flag("--dry-run", flags->dry_run, "Unpack a bundle and print its commands without executing them");
+  add_trust(app);
   app.add_flag("--real-time", flags->real_time, "Replay a deterministic run in real time, as --retarget also does");
   CLI::Option* debug = app.add_option("--debug", flags->debug, "Attach gdb to this node of a deterministic run")
                            ->type_name("NODE")
@@ -39,7 +40,7 @@ Action declare_replay(CLI::App& app) {
       ->allow_extra_args(false)
       ->needs(debug);
   add_store(app, flags->store, "the failed replays");
-  group_flags(app, "Bundles", {"--recorded", "--dry-run"});
+  group_flags(app, "Bundles", {"--recorded", "--dry-run", "--trust"});
   group_flags(app, "Debugging", {"--debug", "--until", "--ex"});
   app.footer(
       "Injects the recorded faults into the same nodes and links at the same times. A fault that was\n"
@@ -47,7 +48,7 @@ Action declare_replay(CLI::App& app) {
       "leader, --retarget reproduces it more often.\n\n"
       "A deterministic run is repeated exactly, by default only once. If the digest of its history, logs,\n"
       "system calls and messages differs, the first divergence is printed.\n\n"
-      "A bundle contains commands, which run with your permissions. Replay only bundles that you trust.\n\n"
+      "A bundle contains commands, which run with your permissions. ordeal lists them and asks first.\n\n"
       "Example: ordeal replay store/latest --times 20 --jobs 4\n"
       "         ordeal replay store/latest --until 4.2s --debug n2\n\n"
       "Exit codes:\n"

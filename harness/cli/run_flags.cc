@@ -11,6 +11,7 @@
 #include "harness/cluster/probes/packet_recorder.h"
 #include "harness/spec/schema/config_error.h"
 #include "harness/spec/schema/units.h"
+#include "harness/study/bundle/bundle_commands.h"
 
 namespace ordeal::harness {
 namespace {
@@ -54,6 +55,12 @@ void add_pcap(CLI::App& app) {
   app.add_flag_callback(
       "--pcap", [] { ::setenv(pcap_variable, "1", 1); },
       "If a run fails, write the packets around the failure to failure.pcap in its directory");
+}
+
+void add_trust(CLI::App& app) {
+  app.add_flag_callback(
+         "--trust", [] { ::setenv(trust_variable, "1", 1); }, "Execute the commands of a bundle without asking")
+      ->group("Bundles");
 }
 
 void add_deterministic(CLI::App& app, bool& deterministic) {

@@ -25,6 +25,7 @@ void add_calibration(CLI::App& app, std::string& calibration);
 
 // --pcap, for this process and every run that it starts.
 void add_pcap(CLI::App& app);
+void add_trust(CLI::App& app);  // for require_consent()
 
 void add_deterministic(CLI::App& app, bool& deterministic);
 

@@ -18,6 +18,7 @@
 #include "harness/run/process/outlive_readers.h"
 #include "harness/run/process/program.h"
 #include "harness/spec/schema/shell_word.h"
+#include "harness/study/bundle/bundle_commands.h"
 #include "harness/study/shrink/shrink_run.h"
 #include "os/log.h"
 
@@ -67,6 +68,7 @@ int shrink(const ShrinkFlags& flags) {
   must_exist(flags.run);
   if (!flags.control.empty()) must_exist(flags.control);
   const RunDirectory folder(flags.run);
+  require_consent(folder);
   RecordedRun run =
       !flags.real_time && can_replay_exactly(folder) ? read_simulated_run(folder) : read_recorded_run(folder);
   // Only an exact replay needs the steps after the failure.
@@ -131,6 +133,7 @@ Action declare_shrink(CLI::App& app) {
       ->type_name("DURATION")
       ->capture_default_str();
   add_jobs(app, flags->jobs, "as many as the machine sustains; a deterministic run uses one, except with --regression");
+  add_trust(app);
   app.add_option("--binary", flags->binary, "Test this binary instead of the recorded binary")->type_name("FILE");
   app.add_option("--to", flags->to,
                  "Write the regression test or the shrunk plan to this file, and a shrunk scenario next to it "

@@ -11,7 +11,7 @@ class ReportUpstream : public OrdealRunsOnClusters {
   void SetUp() override {
     OrdealRunsOnClusters::SetUp();
     fs::create_directory(folder_ / "project");
-    write_all(folder_ / "project/server", "#!/bin/sh\n. \"$(dirname \"$0\")/code.sh\"\nexec \"$RAFTD\" \"$@\"\n");
+    write_all(folder_ / "project/server", "#!/bin/sh\n. \"$(dirname \"$0\")/code.sh\"\nexec raftd \"$@\"\n");
     write_all(folder_ / "project/code.sh", "echo BUG in the log\n");
     write_all(
         folder_ / "project/t.yaml",
@@ -23,7 +23,7 @@ class ReportUpstream : public OrdealRunsOnClusters {
     write_all(folder_ / "s.yaml",
               "name: s\ndescription: s\nnodes: 1\nsteps: [await: {leader: L}, invoke: {at: L, write: 1}]\n");
     shell("chmod +x project/server");
-    ::setenv("RAFTD", (fs::path(ORDEAL_PROGRAM).parent_path() / "raftd").c_str(), 1);
+    ::setenv("PATH", (fs::path(ORDEAL_PROGRAM).parent_path().string() + ":" + std::getenv("PATH")).c_str(), 1);
     ::setenv("TOKEN", "captured-secret", 1);
   }
 
@@ -33,7 +33,7 @@ class ReportUpstream : public OrdealRunsOnClusters {
 };
 
 TEST_F(ReportUpstream, ABundleReplaysWithoutItsOriginAndHasNoLocalPathOrSecret) {
-  write_all(folder_ / "project/code.sh", R"(echo BUG in the log; echo $TOKEN $DB_PASS $URL
+  write_all(folder_ / "project/code.sh", R"(echo BUG in the log; cat token.json; echo; echo $DB_PASS $URL
 for argument; do shift; case $argument in --pass*) ;; *) set -- "$@" "$argument";; esac; done
 )");
   shell("echo 'extra-args: [--passphrase=flag-secret, \"--passfile=${here}/password\"]' >> project/t.yaml");
@@ -55,7 +55,10 @@ for argument; do shift; case $argument in --pass*) ;; *) set -- "$@" "$argument"
       << report.err;
   const Finished preview = ordeal({"replay", "bug.tar.gz", "--dry-run"});
   EXPECT_EQ(preview.exit_code, 0);
-  const Finished replay = ordeal({"replay", "bug.tar.gz", "--times", "1"});
+  const Finished unasked = ordeal({"replay", "bug.tar.gz", "--times", "1"});
+  EXPECT_EQ(unasked.exit_code, 254);
+  EXPECT_TRUE(contains(unasked.err, "nothing was executed")) << unasked.err;
+  const Finished replay = ordeal({"replay", "bug.tar.gz", "--times", "1", "--trust"});
   for (const std::string& text : {preview.out, replay.err})
     EXPECT_TRUE(contains(text, "setup.command: printenv TOKEN")) << text;
   EXPECT_TRUE(contains(replay.out, "(same as the recorded run)")) << replay.out << replay.err;

@@ -65,10 +65,6 @@ RunDirectory open_run_or_bundle(const ReplayRequest& flags) {
   return folder;
 }
 
-void print_commands(const RunDirectory& folder, std::FILE* to) {
-  for (const std::string& line : bundle_commands(folder)) fmt::print(to, "  {}\n", for_terminal(line));
-}
-
 // For the issue text of a bundle, in which only the recorded failure counts.
 void save_rate(const RunDirectory& folder, const RecordedRun& run, bool retargeted, const Rate& rate) {
   if (!run.has_failed() || rate.runs == 0 || interrupted()) return;
@@ -161,13 +157,10 @@ int replay_run(const ReplayRequest& flags) {
   const RunDirectory source = open_run_or_bundle(flags);
   if (flags.dry_run) {
     fmt::print("A replay of {} would execute:\n", as_typed(source.path()));
-    print_commands(source, stdout);
+    for (const std::string& line : bundle_commands(source)) fmt::print("  {}\n", for_terminal(line));
     return 0;
   }
-  if (is_bundle(source)) {
-    os::log_info("executing the commands of the bundle in {}", as_typed(source.path()));
-    print_commands(source, stderr);
-  }
+  require_consent(source);
   if (is_simulated(source) && !flags.real_time && !flags.retarget &&
       (!is_bundle(source) || bundle_repeats_exactly(source, flags)))
     return replay_simulation(source, flags);
