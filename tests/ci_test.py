@@ -455,17 +455,11 @@ class CiJobs(unittest.TestCase):
                                         CI="true", ORDEAL_ARCHIVE=str(self.archive)), 0, self.output)
             self.assertEqual("python3-h2 python3-protobuf protobuf-compiler" in Path("calls").read_text(), is_needed)
 
-    def test_a_pull_request_from_a_fork_is_checked_or_gets_a_warning(self) -> None:
+    def test_a_pull_request_from_a_fork_never_passes_without_a_check(self) -> None:
         self.ordeal("init --ci github")
         steps = load(".github/workflows/ordeal.yml")["jobs"]["check"]["steps"]
         self.assertEqual(steps[-1]["with"]["archive"], "${{ env.ORDEAL_ARCHIVE }}")
-        for head, given, expected in [("fork", "NONE", "::warning::"), ("fork", "ARCHIVE", "actions/ordeal"),
-                                      ("fork", "SOURCE", "actions/ordeal"), ("ours", "ARCHIVE", "actions/ordeal"),
-                                      ("ours", "NONE", "actions/ordeal")]:
-            values = {f"env.ORDEAL_{given}": "url", "github.repository": "ours",
-                      "github.event.pull_request.head.repo.full_name": head}
-            [step] = [step for step in steps if "if" in step and holds(step["if"], values)]
-            self.assertIn(expected, str(step))
+        self.assertEqual([step for step in steps if "if" in step], [])
 
     def test_every_action_runs_on_node_24(self) -> None:
         first = {"checkout": 5, "cache": 5, "upload-artifact": 6, "download-artifact": 7, "setup-micromamba": 3}
