@@ -299,7 +299,10 @@ class Green(Findings):
         http = json.loads((self.root / "target.yaml").read_text())["http"]
         self.target(http={**http, "delete": {"url": "/unknown/${key}"}})
         delete = {"invoke": {"at": "n1", "write": "nil", "expect": ["ok", "fail", "info"]}}
-        self.expect((0, 2), *self.campaign(self.scenario(write(1), *[delete] * 10, write(2), READ)))
+        campaign = self.campaign(self.scenario(write(1), *[delete] * 10, write(2), READ))
+        steps = self.root / "steps.yaml"
+        steps.write_text(steps.read_text().replace('"nil"', "nil"))  # JSON has no plain word
+        self.expect((0, 2), *campaign)
         self.assertEqual(json.loads(self.summary())["never_worked"], ["delete operations"])
 
     def test_a_short_search_is_amber_and_leads_to_a_longer_one(self):

@@ -4,8 +4,8 @@
 leader_only.py NODE IP DATA SHARED_FOLDER FOLLOWER   (FOLLOWER: redirects, hints or refuses)
 
 What is stored lies in files that all nodes share. Who holds a lock there leads, in the next term; when it is killed
-or paused, another one takes over. A node keeps its term in DATA, where the leader also writes a journal; when that fails it
-stops itself, and says so.
+or paused, another one takes over. A node keeps its term in DATA, where the leader also writes a journal; when that
+fails it stops itself, and says so.
 
 GET /KEY, PUT /KEY        the value as plain text; followers send clients to the leader, or only say no
 GET /status               "Leading in term 3"
