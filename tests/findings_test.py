@@ -116,7 +116,7 @@ class KnownFailures(Findings):
     def test_a_known_stale_read_hides_no_loss_that_later_writes_overwrite(self):
         test = self.plan(6, fault("power-failure", ["n1"], 3), workload={**LOAD["workload"], "keys": 10})
         for traits, code in [(["stale-early"], 0), (["forgets"], 1), (["stale-early", "forgets"], 1),
-                             (["sometimes-stale"], 0), (["sometimes-stale", "forgets"], 1)]:
+                             (["randomly-stale"], 0), (["randomly-stale", "forgets"], 1)]:
             self.build(*traits)
             self.campaign_that_knows(code, test, "linearizable/stale-read/*", says="`linearizable/lost-write`" * code)
 

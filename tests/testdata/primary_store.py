@@ -252,8 +252,8 @@ class Node:
             self.reads += 1
             is_early = not self.has_restarted and self.reads < 40
             # With a fixed period, an audit that reads three nodes in turn would find one of them stale for good.
-            is_faulty = "sometimes-stale" in TRAITS and zlib.crc32(b"%d" % self.reads) % 3 == 1
-            is_faulty |= "stale-early" in TRAITS and is_early and self.reads % 3 == 1
+            is_faulty = "randomly-stale" in TRAITS and zlib.crc32(b"%d" % self.reads) % 3 == 1
+            is_faulty |= ("sometimes-stale" in TRAITS or "stale-early" in TRAITS and is_early) and self.reads % 3 == 1
             if ("stale" in TRAITS or is_faulty) and key in self.cache:
                 return 200, self.cache[key]
             return (200, open("key-" + key).read()) if os.path.exists("key-" + key) else (404, "-")
